@@ -18,7 +18,7 @@ use tokio::runtime::{Builder, Runtime};
 use xtask::check::DIST_VARIABLE;
 use xtask::suite::STOP_VARIABLE;
 
-use crate::driver::{Driver, Motion, capabilities};
+use crate::driver::{Bounds, Driver, Motion, capabilities};
 
 /// How long a command, a script or a wait may take, in wall time.
 pub const PATIENCE: Duration = Duration::from_secs(60);
@@ -108,26 +108,32 @@ impl Lab {
     /// Like [`Lab::start`], with the picture in motion, as most people see it.
     pub fn start_in_motion() -> Option<Lab> {
         let dist = dist()?;
-        Some(Lab::with(|| Page::here(dist), Motion::Full))
+        Some(Lab::with(|| Page::here(dist), Motion::Full, Bounds::Compared))
+    }
+
+    /// Like [`Lab::start_in_motion`], with wasm as fast as a visitor has it; no module may trap.
+    pub fn start_as_visitor() -> Option<Lab> {
+        let dist = dist()?;
+        Some(Lab::with(|| Page::here(dist), Motion::Full, Bounds::Trapped))
     }
 
     /// Like [`Lab::start`], on a page in this folder.
     pub fn on(dist: PathBuf) -> Lab {
-        Lab::with(|| Page::here(dist), Motion::Reduced)
+        Lab::with(|| Page::here(dist), Motion::Reduced, Bounds::Compared)
     }
 
     /// A browser on a page that another program serves.
     pub fn at(url: &str) -> Lab {
-        Lab::with(|| Page::There(url.to_owned()), Motion::Full)
+        Lab::with(|| Page::There(url.to_owned()), Motion::Full, Bounds::Compared)
     }
 
-    fn with(page: impl FnOnce() -> Page, motion: Motion) -> Lab {
+    fn with(page: impl FnOnce() -> Page, motion: Motion, bounds: Bounds) -> Lab {
         let turn = Turn::take();
         let page = page();
         let profile = fresh_profile();
         let driver = Driver::start(&profile);
         let runtime = Builder::new_current_thread().enable_all().build().expect("a runtime");
-        let connect = WebDriver::new(driver.url(), capabilities(motion));
+        let connect = WebDriver::new(driver.url(), capabilities(motion, bounds));
         let web = runtime.block_on(connect).expect("a browser session");
         let lab = Lab { runtime, web: Some(web), driver, page, profile, _turn: turn };
         lab.wait(lab.web().set_script_timeout(SCRIPT_TIMEOUT), "script timeout");
@@ -140,6 +146,11 @@ impl Lab {
             Page::Here(server) => server.url(),
             Page::There(url) => url.clone(),
         }
+    }
+
+    /// The browser's first process, from which the others descend.
+    pub fn process_id(&self) -> Option<u64> {
+        self.web().capabilities().get("goog:processID").and_then(Value::as_u64)
     }
 
     /// Names of the files that the browser has asked the server for, in order.
@@ -338,8 +349,8 @@ impl Lab {
 
 impl Drop for Lab {
     fn drop(&mut self) {
+        let browser = self.process_id();
         if let Some(web) = self.web.take() {
-            let browser = web.capabilities().get("goog:processID").and_then(Value::as_u64);
             let quit = self.runtime.block_on(web.quit());
             if let (Err(_), Some(pid)) = (quit, browser) {
                 self.driver.kill(pid);

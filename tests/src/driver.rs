@@ -9,7 +9,7 @@ use thirtyfour::Capabilities;
 use xtask::browser;
 
 /// What Chromium needs to run headless, quietly, as root in a container, and without the network.
-const FLAGS: [&str; 11] = [
+const FLAGS: [&str; 10] = [
     "--headless",
     "--no-sandbox",
     "--disable-gpu",
@@ -21,9 +21,17 @@ const FLAGS: [&str; 11] = [
     "--disable-dev-shm-usage",
     // A foreign address fails at once and shows in the console.
     "--host-resolver-rules=MAP * ~NOTFOUND , EXCLUDE 127.0.0.1",
-    // The headless shell ends the whole tab where a module's memory ends, instead of the module.
-    "--disable-features=WebAssemblyTrapHandler",
 ];
+
+/// How the browser finds that a module reaches beyond its memory.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Bounds {
+    /// By the processor's fault, as a desktop's browser does. The headless shell then ends the whole tab, instead of
+    /// the module.
+    Trapped,
+    /// By a comparison before each access, which is slower.
+    Compared,
+}
 
 /// What the system of the person at the browser asks of pages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -78,8 +86,11 @@ impl Drop for Driver {
 ///
 /// No profile is named: the driver makes a fresh one, and waits in vain for a headless shell that has
 /// another.
-pub(crate) fn capabilities(motion: Motion) -> Capabilities {
+pub(crate) fn capabilities(motion: Motion, bounds: Bounds) -> Capabilities {
     let mut args: Vec<String> = FLAGS.map(str::to_owned).to_vec();
+    if bounds == Bounds::Compared {
+        args.push("--disable-features=WebAssemblyTrapHandler".into());
+    }
     if motion == Motion::Reduced {
         args.push("--force-prefers-reduced-motion".into());
     }

@@ -43,9 +43,10 @@ fn rows_of(text: &str, before_mode: &str) -> Vec<Row> {
 type Measure = fn(&Workspace) -> Result<Vec<Row>>;
 
 /// Every measurement: name, what it measures, how.
-const REGISTRY: [(&str, &str, Measure); 7] = [
+const REGISTRY: [(&str, &str, Measure); 8] = [
     ("native", "throughput and simulation in one process", native),
     ("browser", "the built page in headless Chromium", browser),
+    ("kubernetes", "the scene kubeadm in the page: its start, load, memory and writes", kubernetes),
     ("beside-etcd", "loads on real etcd, natively and in the browser, in turns", beside::measure),
     ("files", "snapshot, restore and restart with 100,000 keys, beside real etcd", files),
     ("transfer", "bytes of the release build", transfer),
@@ -139,6 +140,11 @@ fn browser(workspace: &Workspace) -> Result<Vec<Row>> {
     // Before minutes of building.
     crate::browser::ensure()?;
     browser_rows(workspace, &release_page(workspace)?, &[])
+}
+
+fn kubernetes(workspace: &Workspace) -> Result<Vec<Row>> {
+    crate::browser::ensure()?;
+    browser_rows(workspace, &release_page(workspace)?, &["kubernetes"])
 }
 
 fn release_page(workspace: &Workspace) -> Result<PathBuf> {

@@ -1,6 +1,9 @@
 //! Figures of the built page in headless Chromium, printed as `what<TAB>value<TAB>mode` lines for
 //! `cargo xtask bench`. Nothing is judged here.
 
+mod kubernetes;
+mod usage;
+
 use etcd_lab_tests::browser::Lab;
 use lab::LoadKind;
 use serde_json::Value;
@@ -15,7 +18,8 @@ const ROUNDS: u64 = 3000;
 const MODES: [(&str, &str); 2] = [("?seed=1", "3 workers"), ("?seed=1&workers=0", "one worker")];
 
 /// With the argument `console` or `picture`, only that; with a kind of load and a number of requests in flight
-/// (`put 100`), only that load. `loads` lists them, and needs no browser.
+/// (`put 100`), only that load. `loads` lists them, and needs no browser. `kubernetes` has all figures of the
+/// scene `kubeadm`, and `kubeadm` one start of it in the browser as tests have it.
 fn main() {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     if arguments == ["loads"] {
@@ -24,9 +28,10 @@ fn main() {
         }
         return;
     }
-    let Some(lab) = Lab::start_in_motion() else {
-        fail("browser-bench needs a built page; `cargo xtask bench browser` names it");
-    };
+    if arguments == ["kubernetes"] {
+        return kubernetes::measure();
+    }
+    let lab = browser(Lab::start_in_motion);
     match arguments.as_slice() {
         [] => {
             console(&lab);
@@ -39,11 +44,18 @@ fn main() {
         }
         [only] if only == "console" => console(&lab),
         [only] if only == "picture" => picture(&lab),
+        [only] if only == "kubeadm" => kubernetes::start(&lab),
         _ => match LoadKind::chosen(&arguments) {
             Ok(chosen) => loads(&lab, &chosen),
             Err(why) => fail(&why),
         },
     }
+}
+
+fn browser(start: fn() -> Option<Lab>) -> Lab {
+    start().unwrap_or_else(|| {
+        fail("browser-bench needs a built page; `cargo xtask bench browser` names it")
+    })
 }
 
 fn fail(text: &str) -> ! {

@@ -1,0 +1,44 @@
+//! What the page's process, with all its workers, has taken of the machine, as Linux tells it under `/proc`.
+
+use std::fs;
+
+use etcd_lab_tests::browser::Lab;
+
+/// The unit of times there, whatever the kernel's own.
+const TICKS_PER_S: f64 = 100.0;
+
+pub(crate) struct Usage {
+    pub(crate) busy_s: f64,
+    pub(crate) resident_bytes: u64,
+}
+
+impl Usage {
+    /// Of the browser's largest renderer: it keeps spare ones, which show nothing.
+    pub(crate) fn of(lab: &Lab) -> Option<Usage> {
+        let browser = lab.process_id()?;
+        let entries = fs::read_dir("/proc").ok()?.flatten();
+        let all = entries.filter_map(|entry| entry.file_name().to_str()?.parse().ok());
+        let own = all.filter(|pid| {
+            std::iter::successors(Some(*pid), |pid| status(*pid, "PPid:")).any(|pid| pid == browser)
+        });
+        own.filter_map(Usage::of_renderer).max_by_key(|usage| usage.resident_bytes)
+    }
+
+    fn of_renderer(pid: u64) -> Option<Usage> {
+        read(pid, "cmdline").filter(|line| line.contains("--type=renderer"))?;
+        // After the name, which may have spaces: `utime` and `stime` are the twelfth and the next.
+        let stat = read(pid, "stat")?;
+        let times = stat.rsplit_once(')')?.1.split_whitespace().skip(11).take(2);
+        let ticks: f64 = times.map(|ticks| ticks.parse::<f64>().ok()).sum::<Option<_>>()?;
+        Some(Usage { busy_s: ticks / TICKS_PER_S, resident_bytes: status(pid, "VmRSS:")? * 1024 })
+    }
+}
+
+fn read(pid: u64, file: &str) -> Option<String> {
+    fs::read_to_string(format!("/proc/{pid}/{file}")).ok()
+}
+
+fn status(pid: u64, name: &str) -> Option<u64> {
+    let text = read(pid, "status")?;
+    text.lines().find_map(|line| line.strip_prefix(name))?.split_whitespace().next()?.parse().ok()
+}

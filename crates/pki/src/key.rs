@@ -52,7 +52,7 @@ impl PublicKey {
 
     fn of(key: &VerifyingKey) -> PublicKey {
         let mut bytes = [0; 65];
-        bytes.copy_from_slice(key.to_encoded_point(false).as_bytes());
+        bytes.copy_from_slice(key.to_sec1_point(false).as_bytes());
         PublicKey::P256(bytes)
     }
 
@@ -230,7 +230,7 @@ impl PrivateKey {
 
 /// ECPrivateKey; PKCS #8 says the curve outside.
 fn write_sec1(key: &SigningKey, with_curve: bool) -> Vec<u8> {
-    let point = key.verifying_key().to_encoded_point(false);
+    let point = key.verifying_key().to_sec1_point(false);
     let mut parts = vec![der::write_unsigned(&[1]), der::write(der::OCTET_STRING, &key.to_bytes())];
     if with_curve {
         parts.push(der::write(der::context(0), &der::write(der::OID, PRIME256V1)));

@@ -12,6 +12,8 @@ use crate::assets::INDEX;
 pub const CLUSTER_BUDGET_BYTES: usize = 940 * 1024;
 /// Brotli bytes up to first paint.
 pub const PAINT_BUDGET_BYTES: usize = 300 * 1024;
+/// Brotli bytes that `kube.wasm` has more than `console.wasm`, in whose place it comes.
+pub const KUBERNETES_BUDGET_BYTES: usize = 900 * 1024;
 
 /// What the browser needs before it can draw anything.
 const FIRST_PAINT: [&str; 6] = [INDEX, "boot.js", "style.css", "small.css", "ui.js", "ui.wasm"];
@@ -82,7 +84,27 @@ pub fn first_paint(sizes: &Sizes) -> Size {
     parts.fold(Size::default(), |sum, size| sum.plus(*size))
 }
 
-/// One line a part, then the two sums beside their budgets (in brotli bytes).
+/// What a cluster with Kubernetes fetches more than one without.
+fn kubernetes(sizes: &Sizes) -> Size {
+    let [with, without] =
+        ["kube.wasm", "console.wasm"].map(|name| sizes.get(name).copied().unwrap_or_default());
+    Size {
+        raw: with.raw.saturating_sub(without.raw),
+        gzip: with.gzip.saturating_sub(without.gzip),
+        brotli: with.brotli.saturating_sub(without.brotli),
+    }
+}
+
+/// The sums that have a budget: what, how much, and at most.
+fn budgeted(sizes: &Sizes) -> [(&'static str, Size, usize); 3] {
+    [
+        ("to first paint", first_paint(sizes), PAINT_BUDGET_BYTES),
+        ("to a running cluster", cluster(sizes), CLUSTER_BUDGET_BYTES),
+        ("added by Kubernetes", kubernetes(sizes), KUBERNETES_BUDGET_BYTES),
+    ]
+}
+
+/// One line a part, then the sums beside their budgets (in brotli bytes).
 pub fn table(sizes: &Sizes) -> String {
     let mut out = format!("{:<24} {:>10} {:>10} {:>10}\n", "part (bytes)", "raw", "gzip", "brotli");
     let mut line = |name: &str, size: Size, note: &str| {
@@ -96,16 +118,17 @@ pub fn table(sizes: &Sizes) -> String {
         line(name, *size, "");
     }
     line("lessons", lessons(sizes), "");
-    line("to first paint", first_paint(sizes), &format!("  (budget {PAINT_BUDGET_BYTES})"));
-    line("to a running cluster", cluster(sizes), &format!("  (budget {CLUSTER_BUDGET_BYTES})"));
+    for (what, size, budget) in budgeted(sizes) {
+        line(what, size, &format!("  (budget {budget})"));
+    }
     line("console, jq, lessons too", all(sizes), "");
     out
 }
 
-/// Every part and the two sums, a line each: what, then bytes raw, as gzip and as brotli, with tabs
+/// Every part and the sums, a line each: what, then bytes raw, as gzip and as brotli, with tabs
 /// between.
 pub fn rows(sizes: &Sizes) -> String {
-    let sums = [("to first paint", first_paint(sizes)), ("to a running cluster", cluster(sizes))];
+    let sums = budgeted(sizes).map(|(what, size, _)| (what, size));
     let parts = sizes.iter().map(|(name, size)| (name.as_str(), *size));
     let line = |(what, size): (&str, Size)| {
         format!("{what}\t{}\t{}\t{}\n", size.raw, size.gzip, size.brotli)
@@ -118,13 +141,10 @@ pub fn rows(sizes: &Sizes) -> String {
 /// # Errors
 /// Names the budget and by how much it is missed.
 pub fn check(sizes: &Sizes) -> Result<()> {
-    for (what, size, budget) in [
-        ("first paint", first_paint(sizes), PAINT_BUDGET_BYTES),
-        ("a running cluster", cluster(sizes), CLUSTER_BUDGET_BYTES),
-    ] {
+    for (what, size, budget) in budgeted(sizes) {
         if size.brotli > budget {
             let over = size.brotli - budget;
-            bail!("transfer to {what} is {over} bytes over its budget of {budget} brotli bytes");
+            bail!("transfer {what} is {over} bytes over its budget of {budget} brotli bytes");
         }
     }
     Ok(())
@@ -149,6 +169,8 @@ mod tests {
             (vec![("lab.wasm", CLUSTER_BUDGET_BYTES), ("console.wasm", 9), ("jq.wasm", 9)], true),
             (vec![("lab.wasm", CLUSTER_BUDGET_BYTES), ("lessons/v1.en.bin", 9)], true),
             (vec![("lab.wasm", CLUSTER_BUDGET_BYTES), ("words/de.tsv", 9)], true),
+            (vec![("kube.wasm", KUBERNETES_BUDGET_BYTES + 9), ("console.wasm", 9)], true),
+            (vec![("kube.wasm", KUBERNETES_BUDGET_BYTES + 9), ("console.wasm", 8)], false),
         ] {
             assert_eq!(check(&sizes(&list)).is_ok(), fits, "{list:?}");
         }

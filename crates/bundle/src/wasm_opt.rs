@@ -25,6 +25,10 @@ const FEATURES: [&str; 7] = [
     "--enable-simd",
 ];
 
+/// Left alone it puts each function that has one caller into that one. A browser compiles whole functions, at their
+/// first call and again once they run often, so it would compile much that never runs; they compress worse, too.
+const INLINING: [&str; 2] = ["--one-caller-inline-max-function-size", "40"];
+
 /// An installed wasm-opt.
 pub(crate) struct WasmOpt {
     program: PathBuf,
@@ -62,7 +66,7 @@ impl WasmOpt {
         let (from, to) = (file("in"), file("out"));
         fs::write(&from, &wasm)?;
         let mut command = Command::new(&self.program);
-        command.arg(&from).arg("-o").arg(&to).arg("-Oz");
+        command.arg(&from).arg("-o").arg(&to).arg("-Oz").args(INLINING);
         if is_early(name) {
             command.arg("--converge");
         }

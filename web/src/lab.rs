@@ -492,7 +492,7 @@ impl Lab {
         let next = request_animation_frame(move |now_ms| {
             // The handle is let go first, since drawing may ask for the next one.
             let done = lab.next_draw.borrow_mut().take();
-            if !lab.pace.draws(now_ms, lab.state().sets_up()) {
+            if !lab.pace.draws(now_ms) {
                 lab.draw_soon();
                 return drop(done);
             }

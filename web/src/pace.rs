@@ -13,10 +13,6 @@ const SHARE: f64 = 4.0;
 /// What a long drawing, such as the first, counts for at most.
 const COST_MAX_MS: f64 = 12.0;
 
-/// While a scene's script sets the lab up: nobody waits for the pictures on the way, and on two cores each
-/// of them puts its end off.
-const SET_UP_MS: f64 = 200.0;
-
 /// Frames do not come to the millisecond.
 const EARLY_MS: f64 = 4.0;
 
@@ -30,10 +26,9 @@ pub(crate) struct Pace {
 
 impl Pace {
     /// Whether the page is drawn at the frame that began now.
-    pub(crate) fn draws(&self, now_ms: f64, sets_up: bool) -> bool {
+    pub(crate) fn draws(&self, now_ms: f64) -> bool {
         let passed_ms = now_ms - self.drawn_ms.get();
-        let least_ms = if sets_up { SET_UP_MS } else { 0.0 };
-        let draws = passed_ms + EARLY_MS >= (self.cost_ms.get() * SHARE).max(least_ms);
+        let draws = passed_ms + EARLY_MS >= self.cost_ms.get() * SHARE;
         if draws {
             self.drawn_ms.set(now_ms);
         }
@@ -55,7 +50,7 @@ mod tests {
     fn drawn(cost_ms: f64) -> usize {
         let pace = Pace::default();
         let draw = |frame: u32| {
-            let draws = pace.draws(f64::from(frame) * 1000.0 / 60.0, false);
+            let draws = pace.draws(f64::from(frame) * 1000.0 / 60.0);
             if draws {
                 pace.took(cost_ms);
             }
@@ -68,16 +63,6 @@ mod tests {
     fn what_is_drawn_quickly_is_drawn_at_each_frame() {
         assert_eq!(drawn(1.0), 60);
         assert_eq!(drawn(4.0), 60);
-    }
-
-    #[test]
-    fn a_lab_that_is_being_set_up_is_drawn_a_few_times_a_second() {
-        let drawn = |sets_up: bool| {
-            let pace = Pace::default();
-            let draws = |frame: &u32| pace.draws(f64::from(*frame) * 1000.0 / 60.0, sets_up);
-            (60..120).filter(draws).count()
-        };
-        assert_eq!((drawn(true), drawn(false)), (5, 60));
     }
 
     #[test]

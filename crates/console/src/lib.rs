@@ -10,6 +10,8 @@
 
 #[path = "../../worker/src/random.rs"]
 mod random;
+#[path = "../../worker/src/room.rs"]
+mod room;
 
 use std::cell::RefCell;
 
@@ -55,6 +57,7 @@ pub fn console_init(options: &[u8], jq: JqModule) {
 pub fn console_turn(bytes: &[u8]) -> Vec<u8> {
     let (now, inputs): (Micros, Vec<HostInput>) =
         frame::decode(bytes).expect("the lab of this very build wrote it");
+    room::make();
     HOST.with_borrow_mut(|host| {
         let Some(host) = host else { return Vec::new() };
         let outputs = host.turn(now, inputs);

@@ -17,6 +17,8 @@ const NAP_MS_MAX: f64 = 8.0;
 const CALM_NAP_MS_MAX: f64 = 40.0;
 /// A page at rest gets a cluster that only beats this often: a frame costs its thread and every member's.
 const CALM_FRAME_MS: f64 = 500.0;
+/// While an opening runs: nobody waits for the pictures on the way, and on two cores each of them puts its end off.
+const OPENING_FRAME_MS: f64 = 1000.0;
 
 /// A load under way.
 pub(crate) struct Measuring {
@@ -94,7 +96,12 @@ impl Conductor {
 
     /// What moves is drawn as often as the page can; what only beats, at times.
     fn is_frame_due(&self) -> bool {
-        !self.is_calm() || self.hooks.now() - self.posted_ms >= CALM_FRAME_MS
+        let apart_ms = match self.opening {
+            Beginning::Runs(_) if self.pace.speed() == Speed::Max => OPENING_FRAME_MS,
+            _ if self.is_calm() => CALM_FRAME_MS,
+            _ => return true,
+        };
+        self.hooks.now() - self.posted_ms >= apart_ms
     }
 
     /// Nobody watches closely, and nothing moves that would wake them.

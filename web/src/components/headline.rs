@@ -20,7 +20,7 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn Headline(props: &Props) -> Html {
     let said = match props.started {
-        true if props.sets_up && props.frame.members.is_empty() => Said {
+        true if props.sets_up => Said {
             text: fill("Being set up", &[]),
             detail: fill("The console shows by which commands", &[]),
             ..Said::default()

@@ -20,6 +20,40 @@ fn pressed(lab: &Lab, testid: &str) -> bool {
 }
 
 #[test]
+fn a_full_ledger_stays_at_its_end_on_a_slow_machine_until_somebody_scrolls_back() {
+    let Some(lab) = Lab::start() else { return };
+    lab.resize(1366, 768);
+    lab.open("?scene=kubeadm");
+    let rows = |script: &str| {
+        lab.eval(&format!("const rows = document.querySelector('.ledger-rows'); {script}"))
+    };
+    let deploy = |name: &str| {
+        lab.exec_api(&format!("kubectl create deployment {name} --image=nginx --replicas=2"));
+        let pods = format!("pods/default/{name}-");
+        lab.until("a pod runs", || writer(&lab, &pods).starts_with("kubelet"));
+    };
+    lab.until("as many writes as are kept", || {
+        lab.count(&row("")) == frame::kubernetes::WRITES_MAX
+    });
+    // Then the browser lays the rows out before the page has scrolled after them.
+    lab.cdp("Emulation.setCPUThrottlingRate", json!({"rate": 4}));
+    deploy("first");
+    lab.cdp("Emulation.setCPUThrottlingRate", json!({"rate": 1}));
+    let is_at_end = "return rows.scrollHeight - rows.clientHeight - rows.scrollTop < 2";
+    lab.until("the newest write in sight", || rows(is_at_end) == true);
+
+    lab.until("it has noticed the reader", || {
+        rows("rows.scrollTop = 4000; return 'scrolledBack' in rows.dataset") == true
+    });
+    let read = "const box = rows.getBoundingClientRect();
+                return document.elementFromPoint(box.x + 30, box.bottom - 30).closest('tr').textContent";
+    let before = rows(read);
+    deploy("second");
+    assert_eq!(rows(read), before);
+    lab.assert_clean();
+}
+
+#[test]
 fn a_deployment_is_seen_as_the_writes_of_many() {
     let Some(lab) = Lab::start() else { return };
     lab.resize(1366, 768);

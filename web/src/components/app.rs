@@ -98,6 +98,9 @@ pub(crate) fn App(props: &AppProps) -> Html {
 /// The one large thing: what happens, drawn, and what can be done about it.
 fn stage(lab: &LabHandle, state: &State) -> Html {
     let (frame, facts, started) = (&state.shown, &state.facts, state.started);
+    // Behind the registry nobody sees messages move.
+    let is_covered = state.params.options.kubernetes && state.shows_registry;
+    let (drawn, present) = if is_covered { (facts.clone(), facts) } else { (state.drawn(), frame) };
     html! {
         <section class="pane cluster" aria-label={say("Cluster")} data-testid="stage">
             <div class="stage-head">
@@ -109,8 +112,8 @@ fn stage(lab: &LabHandle, state: &State) -> Html {
             }
             <Picture
                 lab={lab.clone()}
-                frame={state.drawn()}
-                present={frame.clone()}
+                frame={drawn}
+                present={present.clone()}
                 {started}
                 selected={state.selected.clone()}
                 keepalives={state.keepalives}

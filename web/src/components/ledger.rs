@@ -12,12 +12,16 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 pub(super) fn draw(state: &Registry, desk: &Desk, seen: bool) -> Html {
-    let newest = state.writes().last().map(|write| write.written_us);
+    let newest = state.writes().last().map(|write| (write.written_us, write.revision));
     let is_empty = newest.is_none();
+    let row = |write: &WriteView| {
+        let key = format!("{}-{}", write.revision, write.key);
+        html! { <Row {key} write={write.clone()} desk={desk.clone()} /> }
+    };
     html! {
         <>
             <p class="hint" hidden={!is_empty}>{ say("No API server has written anything yet.") }</p>
-            <Rows {newest} {seen} hidden={is_empty}>
+            <Rows {newest} count={state.writes().count()} {seen} hidden={is_empty}>
                 <table class="ledger" data-testid="ledger">
                     <thead>
                         <tr>
@@ -28,14 +32,22 @@ pub(super) fn draw(state: &Registry, desk: &Desk, seen: bool) -> Html {
                             <th scope="col">{ say("key") }</th>
                         </tr>
                     </thead>
-                    <tbody>{ for state.writes().map(|write| row(write, desk)) }</tbody>
+                    <tbody>{ for state.writes().map(row) }</tbody>
                 </table>
             </Rows>
         </>
     }
 }
 
-fn row(write: &WriteView, desk: &Desk) -> Html {
+#[derive(Properties, PartialEq)]
+struct RowProps {
+    write: WriteView,
+    desk: Desk,
+}
+
+/// A component, so that the hundreds that stay are not drawn again for the one that comes.
+#[component]
+fn Row(RowProps { write, desk }: &RowProps) -> Html {
     let chosen = write.clone();
     let own = Writer::of(&write.program);
     let key = write.key.strip_prefix(ROOT).unwrap_or(&write.key).to_string();
@@ -53,7 +65,7 @@ fn row(write: &WriteView, desk: &Desk) -> Html {
     };
     let onclick = desk.on::<MouseEvent>(move |it| it.choose(Some(chosen.clone())));
     html! {
-        <tr key={format!("{}-{}", write.revision, write.key)} {class} data-key={write.key.clone()} data-by={by.clone()}>
+        <tr {class} data-key={write.key.clone()} data-by={by.clone()}>
             <td class="number">{ write.revision }</td>
             { for Writer::ALL.map(cell) }
             <td class="machine" translate="no">
@@ -85,7 +97,9 @@ pub(super) fn who(write: &WriteView) -> String {
 
 #[derive(Properties, PartialEq)]
 struct RowsProps {
-    newest: Option<u64>,
+    /// Its time and revision: several writes can have the same instant.
+    newest: Option<(u64, i64)>,
+    count: usize,
     seen: bool,
     hidden: bool,
     children: Children,
@@ -101,9 +115,9 @@ fn Rows(props: &RowsProps) -> Html {
         let (list, end) = (list.clone(), Rc::clone(&end));
         move |()| stay_at_end_of(list, end)
     });
-    use_effect_with((props.newest, props.seen), {
+    use_effect_with((props.newest, props.count, props.seen), {
         let list = list.clone();
-        move |(_, seen)| {
+        move |(.., seen)| {
             if *seen {
                 end.borrow_mut().show(&list);
             }

@@ -32,6 +32,12 @@ pub(super) struct Desk {
     redraw: Rc<dyn Fn()>,
 }
 
+impl PartialEq for Desk {
+    fn eq(&self, other: &Desk) -> bool {
+        self.lab == other.lab && Rc::ptr_eq(&self.registry, &other.registry)
+    }
+}
+
 impl Desk {
     /// A callback that changes the registry's state.
     pub(super) fn on<E>(&self, change: impl Fn(&mut Registry) + 'static) -> Callback<E> {

@@ -58,6 +58,8 @@ impl End {
         let is_back = at < self.at;
         self.followed = left < NEAR_PX || (self.followed && !is_back);
         self.at = at;
+        // Only then may the browser hold on to what he reads, while older rows go.
+        let _ = element.toggle_attribute_with_force("data-scrolled-back", !self.followed);
         if !is_back && left > 0 {
             self.show(node);
         }

@@ -27,6 +27,7 @@ mod manager;
 mod memory;
 mod namespaces;
 mod nodeipam;
+mod noderesources;
 mod nodes;
 mod owners;
 mod pod_control;

@@ -1,6 +1,6 @@
 //! `kube-scheduler`: a node for each pod that has none (`pkg/scheduler`).
 //!
-//! Of the nodes that take a pod (readiness, taints, `nodeSelector`), the one with the fewest pods gets it.
+//! Of the nodes that take a pod (readiness, taints, `nodeSelector`, room), the one with the fewest pods gets it.
 
 use client_go::{Api, Event, Flags, Followed, Health, Store, meta, ready, stamp, within};
 use std::rc::Rc;
@@ -12,6 +12,7 @@ use posix::{Bell, Exit, Process, ToolResult};
 use serde_json::json;
 
 use crate::election::{Candidate, Election, say};
+use crate::noderesources::insufficient;
 use crate::replicasets::{is_active, is_ready};
 
 const NAME: &str = "default-scheduler";
@@ -187,14 +188,25 @@ fn refusal(node: &Value, pod: &Value) -> Option<String> {
 /// False if the server has not taken it, so that it is to be tried again.
 async fn place(api: &Api, instance: &str, pods: &Store, nodes: &Store, pod: &Value) -> bool {
     let (all, mut refusals) = (nodes.all(), Vec::<(String, usize)>::new());
-    let mut fitting = Vec::new();
+    let (mut fitting, mut others) = (Vec::new(), pods.all());
+    // One that is being deleted keeps its room until it has ended.
+    others.retain(|pod| !matches!(pod["status"]["phase"].as_str(), Some("Succeeded" | "Failed")));
     for node in &all {
-        match refusal(node, pod) {
-            None => fitting.push(meta(node, "name").to_string()),
-            Some(why) => match refusals.iter_mut().find(|(known, _)| *known == why) {
+        let name = meta(node, "name");
+        let there = others.iter().filter(|pod| pod["spec"]["nodeName"] == name);
+        let there: Vec<&Value> = there.map(Rc::as_ref).collect();
+        let reasons = match refusal(node, pod) {
+            Some(why) => vec![why],
+            None => insufficient(node, &there, pod),
+        };
+        if reasons.is_empty() {
+            fitting.push(name.to_string());
+        }
+        for why in reasons {
+            match refusals.iter_mut().find(|(known, _)| *known == why) {
                 Some((_, count)) => *count += 1,
                 None => refusals.push((why, 1)),
-            },
+            }
         }
     }
     // Pods of the same owner are spread first (`PodTopologySpread`'s defaults), and then all.

@@ -215,3 +215,21 @@ fn roles_that_are_made_of_others_have_their_rules() {
     session.ok(&format!("kubectl label clusterrole ovens {label}; sleep 1"));
     session.says(rules, "csinodes");
 }
+
+#[test]
+fn a_pod_waits_until_a_node_has_room_for_what_it_requests() {
+    let mut session = Session::new();
+    session.ok("kubectl create deployment big --image=nginx --replicas=0");
+    session.ok("kubectl set resources deployment big --requests=cpu=1500m");
+    session.ok("kubectl scale deployment big --replicas=3; sleep 10");
+    let phases = "kubectl get pods --no-headers -o custom-columns=:.status.phase | sort";
+    assert_eq!(session.ok(phases), "Pending\nRunning\nRunning\n");
+    session.says("kubectl get events", "2 Insufficient cpu");
+    let with =
+        |phase: &str| format!("kubectl get pods --field-selector status.phase={phase} -o name");
+    let waiting = session.ok(&with("Pending"));
+    // Nobody makes another one in place of the one that goes.
+    session.ok("kubectl delete deployment,replicaset --all --cascade=orphan");
+    session.ok(&format!("kubectl delete $({} | head -1); sleep 10", with("Running")));
+    session.says(&with("Running"), &waiting);
+}

@@ -1,0 +1,68 @@
+//! Whether a node has room for what a pod requests (`pkg/scheduler/framework/plugins/noderesources`).
+//!
+//! Left out: all but processors and memory, a pod's own requests and overhead, and preemption.
+
+use apimachinery::Value;
+use apimachinery::kinds::quantity;
+
+/// The reasons why a pod does not fit beside those that are on a node.
+pub(crate) fn insufficient(node: &Value, there: &[&Value], pod: &Value) -> Vec<String> {
+    let lacks = |resource: &&str| {
+        let wanted = requested_nanos(pod, resource);
+        let with_others = || {
+            there
+                .iter()
+                .map(|pod| requested_nanos(pod, resource))
+                .fold(wanted, i128::saturating_add)
+        };
+        wanted > 0 && with_others() > nanos(&node["status"]["allocatable"][resource])
+    };
+    ["cpu", "memory"].into_iter().filter(lacks).map(|it| format!("Insufficient {it}")).collect()
+}
+
+/// The most that it needs at one time: init containers run one after the other, and sidecars stay.
+fn requested_nanos(pod: &Value, resource: &str) -> i128 {
+    let (mut running, mut most) = (0_i128, 0);
+    for list in ["initContainers", "containers"] {
+        for container in pod["spec"][list].as_array().into_iter().flatten() {
+            let with = running.saturating_add(nanos(&container["resources"]["requests"][resource]));
+            most = with.max(most);
+            if list == "containers" || container["restartPolicy"] == "Always" {
+                running = with;
+            }
+        }
+    }
+    most
+}
+
+fn nanos(amount: &Value) -> i128 {
+    match amount.as_str().map(quantity::parse) {
+        Some(Ok(amount)) => amount.map_or(i128::MAX, |amount| amount.nanos),
+        _ => 0,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn init_containers_count_one_at_a_time_and_sidecars_all_along() {
+        let of = |cpu: &str| json!({"resources": {"requests": {"cpu": cpu}}});
+        let mut sidecar = of("500m");
+        sidecar["restartPolicy"] = json!("Always");
+        let node = json!({"status": {"allocatable": {"cpu": "2"}}});
+        for (first, then, fits) in [
+            (json!([of("2"), of("2")]), "2", true),
+            (json!([of("2001m")]), "1", false),
+            (json!([of("2"), sidecar]), "1500m", true),
+            (json!([sidecar, of("2")]), "1", false),
+            (json!([sidecar]), "1501m", false),
+        ] {
+            let pod = json!({"spec": {"initContainers": first, "containers": [of(then)]}});
+            assert_eq!(insufficient(&node, &[], &pod).is_empty(), fits, "{pod}");
+        }
+    }
+}

@@ -29,6 +29,7 @@ mod events;
 mod fields;
 mod flags;
 mod health;
+mod left_out;
 mod letter;
 mod lists;
 mod log;

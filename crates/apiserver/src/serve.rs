@@ -34,7 +34,7 @@ use crate::registry::{Registry, Resource, group_version};
 use crate::request::{Request, Target};
 use crate::table::{list_table, table};
 use crate::tokens::{self, Signer};
-use crate::{authn, components, events, reviews};
+use crate::{authn, components, events, left_out, reviews};
 
 /// What an API server is made of.
 pub(crate) struct Server {
@@ -169,6 +169,9 @@ async fn answer(server: &Rc<Server>, request: &Request) -> Response {
     if let Some(response) = own(server, request) {
         return response;
     }
+    if let Some(status) = left_out::path(&request.path) {
+        return refused(&status);
+    }
     match events::older(request) {
         Some(Ok(older)) => return events::newer(Box::pin(answer(server, &older)).await),
         Some(Err(status)) => return refused(&status),
@@ -186,10 +189,7 @@ async fn answer(server: &Rc<Server>, request: &Request) -> Response {
     }
     let Some(resource) = server.registry.get(&target.group, &target.version, &target.plural) else {
         return match known(server).iter().any(|it| is(it, &target)) {
-            true => {
-                let why = format!("{} is not in this lab", target.plural);
-                refused(&Status::new(501, "NotImplemented", why))
-            }
+            true => refused(&left_out::refusal(&target.plural)),
             false => text_body(404, "404 page not found\n"),
         };
     };
@@ -250,7 +250,7 @@ async fn of_resource(
     // An approval is a status that others may write.
     let subresource = if subresource == "approval" { "status" } else { subresource };
     let place = |name| Place { server, resource, namespace, name, subresource };
-    let (status, object, warnings) = match (request.method.as_str(), target.name.as_deref()) {
+    let (status, object, mut warnings) = match (request.method.as_str(), target.name.as_deref()) {
         ("GET", Some(name)) => (200, place(name).get().await?, Vec::new()),
         ("GET", None) => {
             let (objects, meta) = scope.list(request).await?;
@@ -306,6 +306,9 @@ async fn of_resource(
         }
         _ => return Err(method_not_allowed()),
     };
+    if subresource.is_empty() && matches!(request.method.as_str(), "POST" | "PUT" | "PATCH") {
+        warnings.extend(left_out::warnings(resource, &object));
+    }
     Ok((status, shown(server, request, resource, object), warnings))
 }
 

@@ -303,6 +303,9 @@ pub(crate) async fn target(
     let (name, own) = (text(&object["metadata"]["name"]), text(&object["metadata"]["namespace"]));
     let Some(resource) = client.resource_of(context, &object).await? else {
         let (kind, version) = (text(&object["kind"]), text(&object["apiVersion"]));
+        if (kind.as_str(), version.as_str()) == ("HorizontalPodAutoscaler", "autoscaling/v1") {
+            return Err(Failure::Text(format!("{version} is not in this lab; autoscaling/v2 is")));
+        }
         return Err(Failure::Text(format!(
             "resource mapping not found for name: \"{name}\" namespace: \"{own}\" from \"{source}\": no matches for kind \
              \"{kind}\" in version \"{version}\"\nensure CRDs are installed first"

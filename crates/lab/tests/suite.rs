@@ -17,6 +17,7 @@ mod joining;
 mod kubeadm;
 mod kubelets;
 mod kubernetes_faults;
+mod left_out;
 mod listeners;
 mod looks;
 mod losses;

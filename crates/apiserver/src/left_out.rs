@@ -1,0 +1,107 @@
+//! What a real control plane has and this one has not, so that nobody takes it for his own mistake.
+//!
+//! A path that is left out answers 501, where 404 would say that Kubernetes has none. An object that nobody here acts on
+//! is stored like any other, as that is what there is to see in etcd, and whoever writes it gets a warning.
+
+use apimachinery::Value;
+use apimachinery::status::Status;
+
+use crate::registry::Resource;
+
+/// With all that lies below them.
+const PATHS: [&str; 8] = [
+    "/.well-known/openid-configuration",
+    "/apis/autoscaling/v1",
+    "/debug",
+    "/flagz",
+    "/metrics",
+    "/openapi/v2",
+    "/openid/v1/jwks",
+    "/statusz",
+];
+
+/// Of the core group.
+const SUBRESOURCES: [(&str, &[&str]); 3] = [
+    ("nodes", &["proxy"]),
+    ("pods", &["ephemeralcontainers", "portforward", "proxy", "resize"]),
+    ("services", &["proxy"]),
+];
+
+/// Kinds that would have an effect in a cluster as kubeadm makes it, and what would bring it about. Ingresses and
+/// network policies have none there either.
+const KINDS: [(&str, &str); 12] = [
+    ("HorizontalPodAutoscaler", "autoscaling"),
+    ("LimitRange", "enforcing limit ranges"),
+    ("MutatingAdmissionPolicyBinding", "admission by policies"),
+    ("MutatingWebhookConfiguration", "calling webhooks"),
+    ("PersistentVolume", "binding volumes"),
+    ("PersistentVolumeClaim", "binding volumes"),
+    ("PodDisruptionBudget", "enforcing disruption budgets"),
+    ("ReplicationController", "running replication controllers"),
+    ("ResourceQuota", "enforcing resource quotas"),
+    ("StorageVersionMigration", "migrating stored objects"),
+    ("ValidatingAdmissionPolicyBinding", "admission by policies"),
+    ("ValidatingWebhookConfiguration", "calling webhooks"),
+];
+
+/// Where pods and those who make them have a pod's `spec`.
+const POD_SPECS: [&str; 3] =
+    ["/spec", "/spec/template/spec", "/spec/jobTemplate/spec/template/spec"];
+
+/// What could keep a pod from a node, and the scheduler does not look at.
+const POD_FIELDS: [(&str, &str); 4] = [
+    ("/affinity/podAffinity/requiredDuringSchedulingIgnoredDuringExecution", "pod affinity"),
+    (
+        "/affinity/podAntiAffinity/requiredDuringSchedulingIgnoredDuringExecution",
+        "pod anti-affinity",
+    ),
+    ("/schedulingGates", "waiting at scheduling gates"),
+    ("/topologySpreadConstraints", "spreading by topology"),
+];
+
+pub(crate) fn refusal(what: &str) -> Status {
+    Status::new(501, "NotImplemented", format!("{what} is not in this lab"))
+}
+
+/// The refusal of a path that a real server has.
+pub(crate) fn path(path: &str) -> Option<Status> {
+    let is_below = |own: &&str| {
+        path.strip_prefix(own).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+    };
+    if path == "/" {
+        return Some(refusal("the list of paths"));
+    }
+    if let Some(own) = PATHS.into_iter().find(is_below) {
+        return Some(refusal(own));
+    }
+    // A proxy's path goes on, so it names no `Target`.
+    let parts: Vec<&str> = path.strip_prefix("/api/v1/")?.split('/').collect();
+    let (["namespaces", _, plural, _, name, ..] | [plural, _, name, ..]) = parts[..] else {
+        return None;
+    };
+    let is_left_out = SUBRESOURCES.iter().any(|(of, names)| *of == plural && names.contains(&name));
+    is_left_out.then(|| refusal(&format!("{plural}/{name}")))
+}
+
+/// For whoever has written this object.
+pub(crate) fn warnings(resource: &Resource, object: &Value) -> Vec<String> {
+    let named = &resource.named;
+    let built_in = apimachinery::resources::builtin();
+    if !built_in.iter().any(|it| it.kind == named.kind && it.group == named.group) {
+        return Vec::new();
+    }
+    let mut lacking: Vec<&str> =
+        KINDS.iter().filter(|(kind, _)| *kind == named.kind).map(|(_, what)| *what).collect();
+    for spec in POD_SPECS.iter().filter_map(|path| object.pointer(path)) {
+        let set = POD_FIELDS.iter().filter(|(path, _)| spec.pointer(path).is_some());
+        lacking.extend(set.map(|(_, what)| *what));
+    }
+    let restricts = |label: &&str| {
+        object["metadata"]["labels"][label].as_str().is_some_and(|level| level != "privileged")
+    };
+    let labels = ["pod-security.kubernetes.io/enforce", "pod-security.kubernetes.io/warn"];
+    if named.kind == "Namespace" && labels.iter().any(restricts) {
+        lacking.push("pod security admission");
+    }
+    lacking.iter().map(|what| format!("{what} is not in this lab: nobody acts on it")).collect()
+}

@@ -16,6 +16,7 @@ use crate::noderesources::insufficient;
 use crate::replicasets::{is_active, is_ready};
 
 const NAME: &str = "default-scheduler";
+const NOT_READY: &str = "node.kubernetes.io/not-ready";
 /// Where it tells that it lives.
 const PORT: u16 = 10259;
 /// Between two attempts for a pod that the server has not let go to its node.
@@ -167,22 +168,22 @@ fn refusal(node: &Value, pod: &Value) -> Option<String> {
     let mut taints = node["spec"]["taints"].as_array().cloned().unwrap_or_default();
     if !is_ready(node) && taints.iter().all(|taint| taint["effect"] != "NoExecute") {
         // The taint is on its way.
-        taints.push(json!({ "key": "node.kubernetes.io/not-ready", "effect": "NoExecute" }));
+        taints.push(json!({ "key": NOT_READY, "effect": "NoExecute" }));
     }
     let taint =
         taints.iter().find(|taint| taint["effect"] != "PreferNoSchedule" && !tolerated(taint));
     if let Some(taint) = taint {
         let text = |field: &str| taint[field].as_str().unwrap_or_default();
-        return Some(format!(
-            "node(s) had untolerated taint {{{}: {}}}",
-            text("key"),
-            text("value")
-        ));
+        return Some(untolerated(text("key"), text("value")));
     }
     let labels = &node["metadata"]["labels"];
     let wanted = pod["spec"]["nodeSelector"].as_object().into_iter().flatten();
     let fits = wanted.clone().all(|(name, value)| labels[name] == *value);
     (!fits).then(|| UNFIT.into())
+}
+
+fn untolerated(key: &str, value: &str) -> String {
+    format!("node(s) had untolerated taint {{{key}: {value}}}")
 }
 
 /// False if the server has not taken it, so that it is to be tried again.
@@ -197,6 +198,8 @@ async fn place(api: &Api, instance: &str, pods: &Store, nodes: &Store, pod: &Val
         let there: Vec<&Value> = there.map(Rc::as_ref).collect();
         let reasons = match refusal(node, pod) {
             Some(why) => vec![why],
+            // It has only just registered: its size and its taint are on their way.
+            None if node["status"]["allocatable"].is_null() => vec![untolerated(NOT_READY, "")],
             None => insufficient(node, &there, pod),
         };
         if reasons.is_empty() {

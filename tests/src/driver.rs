@@ -23,6 +23,9 @@ const FLAGS: [&str; 10] = [
     "--host-resolver-rules=MAP * ~NOTFOUND , EXCLUDE 127.0.0.1",
 ];
 
+/// How often chromedriver may find its port taken.
+const ATTEMPTS: usize = 10;
+
 /// How the browser finds that a module reaches beyond its memory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Bounds {
@@ -50,19 +53,40 @@ impl Driver {
     /// Starts chromedriver on a port of its own choice; it makes the browser's profile below `folder`.
     pub(crate) fn start(folder: &Path) -> Driver {
         let program = browser::driver();
-        let mut command = Command::new(&program);
-        command.arg("--port=0").env("TMPDIR", folder);
+        let started = Driver::launch(Command::new(&program).arg("--port=0").env("TMPDIR", folder));
+        started.unwrap_or_else(|why| {
+            panic!("cannot start {} (cargo xtask test installs it): {why}", program.display())
+        })
+    }
+
+    /// chromedriver takes a port that is free for IPv6, and ends if somebody has the same one for IPv4.
+    fn launch(command: &mut Command) -> Result<Driver, String> {
+        for _ in 1..ATTEMPTS {
+            match Driver::attempt(command) {
+                Err(said) if said.contains("port not available") => {}
+                outcome => return outcome,
+            }
+        }
+        Driver::attempt(command)
+    }
+
+    /// The error is all that it said, and how it ended.
+    fn attempt(command: &mut Command) -> Result<Driver, String> {
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null());
-        let mut child = command.spawn().unwrap_or_else(|error| {
-            panic!("cannot start {} (cargo xtask test installs it): {error}", program.display())
-        });
+        let mut child = command.spawn().map_err(|error| error.to_string())?;
         let mut lines = BufReader::new(child.stdout.take().expect("piped")).lines();
+        let mut said = String::new();
         let port = lines.by_ref().map_while(Result::ok).find_map(|line| {
+            said.extend([&line, "\n"]);
             line.split_once("started successfully on port ")?.1.trim_end_matches('.').parse().ok()
         });
+        let Some(port) = port else {
+            let end = child.wait().map_err(|error| error.to_string())?;
+            return Err(format!("{said}{end}"));
+        };
         // Nobody reads on, but a full pipe would stop the driver.
         std::thread::spawn(move || lines.map_while(Result::ok).for_each(drop));
-        Driver { child, port: port.expect("chromedriver names its port") }
+        Ok(Driver { child, port })
     }
 
     pub(crate) fn url(&self) -> String {
@@ -101,4 +125,30 @@ pub(crate) fn capabilities(motion: Motion, bounds: Bounds) -> Capabilities {
     let options = json!({"binary": browser::browser(), "args": args});
     map.insert("goog:chromeOptions".into(), options);
     Capabilities::from(map)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The address of a stand-in that ends with these words at its first starts.
+    fn after(failures: usize, words: &str) -> Result<String, String> {
+        let starts = std::env::temp_dir().join(format!("etcd-lab-starts-{}", std::process::id()));
+        std::fs::write(&starts, "").unwrap();
+        let script = format!(
+            "echo >> \"$0\"; [ $(wc -l < \"$0\") -gt {failures} ] || {{ echo '{words}'; exit 1; }}
+             echo 'ChromeDriver was started successfully on port 4444.'"
+        );
+        let driver = Driver::launch(Command::new("sh").args(["-c", &script]).arg(&starts));
+        std::fs::remove_file(starts).unwrap();
+        driver.map(|driver| driver.url())
+    }
+
+    #[test]
+    fn a_driver_is_started_again_only_if_its_port_was_taken() {
+        let taken = "IPv4 port not available. Exiting...";
+        assert_eq!(after(2, taken), Ok("http://127.0.0.1:4444".into()));
+        assert_eq!(after(ATTEMPTS, taken), Err(format!("{taken}\nexit status: 1")));
+        assert_eq!(after(1, "Invalid port."), Err("Invalid port.\nexit status: 1".into()));
+    }
 }

@@ -80,3 +80,13 @@ fn a_control_planes_kubelet_keeps_its_certificates() {
         .says("openssl x509 -in /var/lib/kubelet/pki/kubelet.crt -noout -text", "DNS:controlplane");
     session.says("ls -l /var/lib/kubelet/pki/kubelet.key", "-rw-------");
 }
+
+#[test]
+fn services_and_containers_have_no_terminal() {
+    let mut session = Session::new();
+    for program in ["kubelet", "etcd"] {
+        session.says("ps -e", &format!(" ?        00:00:00 {program}\n"));
+        assert!(!session.ok("ps").contains(program));
+    }
+    session.says("ps", " pts/0    00:00:00 ps\n");
+}

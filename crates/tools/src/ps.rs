@@ -3,7 +3,10 @@
 
 use posix::{Process, ToolResult};
 
-/// `ps`, with the usual letters of both dialects: all of them show the same processes.
+/// The parent of services and containers, which have no terminal.
+const INIT_PID: u32 = 1;
+
+/// `ps`, with the usual letters of both dialects. `x`, `e` and `A` add the processes without a terminal.
 pub(super) async fn ps(process: Process) -> ToolResult {
     let mut letters = String::new();
     for word in process.texts() {
@@ -20,13 +23,22 @@ pub(super) async fn ps(process: Process) -> ToolResult {
         (_, true) => "USER         PID TTY      STAT   TIME COMMAND\n",
         _ => "    PID TTY          TIME CMD\n",
     });
-    for proc in process.kernel.alive() {
+    let (alive, mut detached) = (process.kernel.alive(), vec![INIT_PID]);
+    // Parents come before their children.
+    for proc in &alive {
+        if detached.contains(&proc.parent) {
+            detached.push(proc.pid);
+        }
+    }
+    let shows_all = letters.contains(['x', 'e', 'A']) || detached.contains(&process.proc.pid);
+    for proc in alive.iter().filter(|proc| shows_all || !detached.contains(&proc.pid)) {
+        let tty = if detached.contains(&proc.pid) { "?" } else { "pts/0" };
         let (pid, parent, command) = (proc.pid, proc.parent, proc.command());
         let state = if proc.is_stopped() { 'T' } else { 'S' };
         text.push_str(&match (full, users) {
-            (true, _) => format!("root     {pid:>7} {parent:>7} pts/0    00:00:00 {command}\n"),
-            (_, true) => format!("root     {pid:>7} pts/0    {state}      0:00 {command}\n"),
-            _ => format!("{pid:>7} pts/0    00:00:00 {}\n", proc.program()),
+            (true, _) => format!("root     {pid:>7} {parent:>7} {tty:<8} 00:00:00 {command}\n"),
+            (_, true) => format!("root     {pid:>7} {tty:<8} {state}      0:00 {command}\n"),
+            _ => format!("{pid:>7} {tty:<8} 00:00:00 {}\n", proc.program()),
         });
     }
     process.out(text).await?;

@@ -9,11 +9,11 @@ use client_go::{Api, meta};
 use serde_json::json;
 
 use crate::deployments::hash;
+use crate::filters::{keeps, refusal};
 use crate::manager::Stores;
 use crate::pod_control;
 use crate::replicasets::{is_active, is_owned, is_ready};
 use crate::revisions::{HASH, revise};
-use crate::scheduler::takes;
 
 const NAME: &str = "daemonset-controller";
 /// Its service account is called otherwise.
@@ -52,21 +52,26 @@ fn pods(stores: &Stores, set: &Value) -> Vec<Rc<Value>> {
 async fn place(api: &Api, stores: &Stores, set: &Value) {
     let hash = hash(&set["spec"]["template"]);
     revise(api, stores, set, &hash).await;
-    let there = pods(stores, set);
-    let mut wanted = Vec::new();
+    let mut there = pods(stores, set);
+    let (mut wanted, mut kept) = (Vec::new(), Vec::new());
     for node in stores.nodes.all() {
         let name = meta(&node, "name");
         let pod = pod(set, name, &hash);
-        if takes(&node, &pod) {
+        if keeps(&node, &pod) {
+            kept.push(name.to_string());
+        }
+        if refusal(&node, &pod).is_none() {
             wanted.push(name.to_string());
             if !there.iter().any(|pod| node_of(pod) == name) {
                 pod_control::start(api, &stores.pods, set, NAME, &pod).await;
             }
         }
     }
-    for pod in there.iter().filter(|pod| !wanted.iter().any(|name| name == node_of(pod))) {
+    for pod in there.iter().filter(|pod| !kept.iter().any(|name| name == node_of(pod))) {
         pod_control::end(api, &stores.pods, set, NAME, pod).await;
     }
+    let is_wanted = |pod: &Rc<Value>| wanted.iter().any(|name| name == node_of(pod));
+    there.retain(is_wanted);
     let is_old = |pod: &&Rc<Value>| pod["metadata"]["labels"][HASH] != hash.as_str();
     let rolls = set["spec"]["updateStrategy"]["type"] != "OnDelete";
     if rolls
@@ -76,13 +81,13 @@ async fn place(api: &Api, stores: &Stores, set: &Value) {
     {
         pod_control::end(api, &stores.pods, set, NAME, pod).await;
     }
-    let now = pods(stores, set);
+    let (now, misscheduled): (Vec<_>, Vec<_>) = pods(stores, set).into_iter().partition(is_wanted);
     let count = |fits: &dyn Fn(&Rc<Value>) -> bool| now.iter().filter(|pod| fits(pod)).count();
     let ready = count(&|pod| is_ready(pod));
     let mut status = json!({
         "currentNumberScheduled": now.len(),
         "desiredNumberScheduled": wanted.len(),
-        "numberMisscheduled": 0,
+        "numberMisscheduled": misscheduled.len(),
         "numberReady": ready,
         "observedGeneration": set["metadata"]["generation"],
         "updatedNumberScheduled": count(&|pod| !is_old(&pod)),

@@ -16,7 +16,9 @@ const NAME: &str = "node-controller";
 const GREETER: &str = "ttl-controller";
 /// `--node-monitor-grace-period`, where nobody has set it.
 pub(crate) const GRACE: &str = "50s";
-const NOT_READY: &str = "node.kubernetes.io/not-ready";
+/// `--node-startup-grace-period`.
+const STARTUP_GRACE_S: i64 = 60;
+pub(crate) const NOT_READY: &str = "node.kubernetes.io/not-ready";
 const UNREACHABLE: &str = "node.kubernetes.io/unreachable";
 /// How many seconds its kubelet may go on with a secret that it knows (`pkg/controller/ttl`): none in a small cluster.
 const TTL: &str = "node.alpha.kubernetes.io/ttl";
@@ -97,9 +99,12 @@ async fn give_up(api: &Api, stores: &Stores, node: &Value) {
 
 /// Says in taints what its condition says.
 async fn taint(api: &Api, stores: &Stores, node: &Value) {
+    let is_starting = node["status"]["conditions"].is_null()
+        && parse_time(meta(node, "creationTimestamp"))
+            .is_some_and(|at| now_s(api) - at <= STARTUP_GRACE_S);
     let wanted = match ready(node) {
         "True" => None,
-        "Unknown" => Some(UNREACHABLE),
+        "Unknown" if !is_starting => Some(UNREACHABLE),
         _ => Some(NOT_READY),
     };
     let own = |taint: &Value| [NOT_READY, UNREACHABLE].iter().any(|key| taint["key"] == *key);

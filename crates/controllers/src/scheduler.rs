@@ -11,12 +11,11 @@ use golang::klog;
 use posix::{Bell, Exit, Process, ToolResult};
 use serde_json::json;
 
+use crate::diagnosis::Diagnosis;
 use crate::election::{Candidate, Election, say};
-use crate::noderesources::insufficient;
-use crate::replicasets::{is_active, is_ready};
+use crate::replicasets::is_active;
 
 const NAME: &str = "default-scheduler";
-const NOT_READY: &str = "node.kubernetes.io/not-ready";
 /// Where it tells that it lives.
 const PORT: u16 = 10259;
 /// Between two attempts for a pod that the server has not let go to its node.
@@ -117,99 +116,18 @@ async fn schedule(api: Rc<Api>, instance: &str) -> ToolResult {
     }
 }
 
-/// Whether a daemon's pod can be on a node.
-pub(crate) fn takes(node: &Value, pod: &Value) -> bool {
-    refusal(node, pod).is_none()
-}
-
-/// Whether a node fits one of the terms that a pod's affinity asks for.
-fn is_fit(node: &Value, pod: &Value) -> bool {
-    let wanted =
-        &pod["spec"]["affinity"]["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"];
-    let Some(terms) = wanted["nodeSelectorTerms"].as_array() else { return true };
-    let meets = |wish: &Value, value: &Value| {
-        let mut values = wish["values"].as_array().into_iter().flatten();
-        match wish["operator"].as_str() {
-            Some("In") => values.any(|it| it == value),
-            Some("NotIn") => !values.any(|it| it == value),
-            Some("Exists") => !value.is_null(),
-            Some("DoesNotExist") => value.is_null(),
-            _ => false,
-        }
-    };
-    terms.iter().any(|term| {
-        let list = |field: &str| term[field].as_array().cloned().unwrap_or_default();
-        let labels = &node["metadata"]["labels"];
-        let named = |wish: &Value| meets(wish, &node["metadata"]["name"]);
-        let labelled =
-            |wish: &Value| meets(wish, &labels[wish["key"].as_str().unwrap_or_default()]);
-        list("matchFields").iter().all(named) && list("matchExpressions").iter().all(labelled)
-    })
-}
-
-/// Why a node does not take a pod.
-fn refusal(node: &Value, pod: &Value) -> Option<String> {
-    const UNFIT: &str = "node(s) didn't match Pod's node affinity/selector";
-    if !is_fit(node, pod) {
-        return Some(UNFIT.into());
-    }
-    let tolerated = |taint: &Value| {
-        let tolerations = pod["spec"]["tolerations"].as_array().into_iter().flatten();
-        tolerations.clone().any(|it| {
-            let has_key = it["key"].is_null() || it["key"] == taint["key"];
-            let has_value = it["operator"] == "Exists" || it["value"] == taint["value"];
-            has_key && has_value && (it["effect"].is_null() || it["effect"] == taint["effect"])
-        })
-    };
-    let cordon = json!({ "key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule" });
-    if node["spec"]["unschedulable"] == true && !tolerated(&cordon) {
-        return Some("node(s) were unschedulable".into());
-    }
-    let mut taints = node["spec"]["taints"].as_array().cloned().unwrap_or_default();
-    if !is_ready(node) && taints.iter().all(|taint| taint["effect"] != "NoExecute") {
-        // The taint is on its way.
-        taints.push(json!({ "key": NOT_READY, "effect": "NoExecute" }));
-    }
-    let taint =
-        taints.iter().find(|taint| taint["effect"] != "PreferNoSchedule" && !tolerated(taint));
-    if let Some(taint) = taint {
-        let text = |field: &str| taint[field].as_str().unwrap_or_default();
-        return Some(untolerated(text("key"), text("value")));
-    }
-    let labels = &node["metadata"]["labels"];
-    let wanted = pod["spec"]["nodeSelector"].as_object().into_iter().flatten();
-    let fits = wanted.clone().all(|(name, value)| labels[name] == *value);
-    (!fits).then(|| UNFIT.into())
-}
-
-fn untolerated(key: &str, value: &str) -> String {
-    format!("node(s) had untolerated taint {{{key}: {value}}}")
-}
-
 /// False if the server has not taken it, so that it is to be tried again.
 async fn place(api: &Api, instance: &str, pods: &Store, nodes: &Store, pod: &Value) -> bool {
-    let (all, mut refusals) = (nodes.all(), Vec::<(String, usize)>::new());
+    let mut diagnosis = Diagnosis::default();
     let (mut fitting, mut others) = (Vec::new(), pods.all());
     // One that is being deleted keeps its room until it has ended.
     others.retain(|pod| !matches!(pod["status"]["phase"].as_str(), Some("Succeeded" | "Failed")));
-    for node in &all {
+    for node in &nodes.all() {
         let name = meta(node, "name");
         let there = others.iter().filter(|pod| pod["spec"]["nodeName"] == name);
         let there: Vec<&Value> = there.map(Rc::as_ref).collect();
-        let reasons = match refusal(node, pod) {
-            Some(why) => vec![why],
-            // It has only just registered: its size and its taint are on their way.
-            None if node["status"]["allocatable"].is_null() => vec![untolerated(NOT_READY, "")],
-            None => insufficient(node, &there, pod),
-        };
-        if reasons.is_empty() {
+        if diagnosis.fits(node, &there, pod) {
             fitting.push(name.to_string());
-        }
-        for why in reasons {
-            match refusals.iter_mut().find(|(known, _)| *known == why) {
-                Some((_, count)) => *count += 1,
-                None => refusals.push((why, 1)),
-            }
         }
     }
     // Pods of the same owner are spread first (`PodTopologySpread`'s defaults), and then all.
@@ -223,12 +141,7 @@ async fn place(api: &Api, instance: &str, pods: &Store, nodes: &Store, pod: &Val
         (there.iter().filter(|pod| is_sibling(pod)).count(), there.len())
     };
     let Some(node) = fitting.into_iter().min_by_key(load) else {
-        let reasons: Vec<String> =
-            refusals.iter().map(|(why, count)| format!("{count} {why}")).collect();
-        let message = match all.is_empty() {
-            true => "no nodes available to schedule pods".to_string(),
-            false => format!("0/{} nodes are available: {}.", all.len(), reasons.join(", ")),
-        };
+        let message = diagnosis.message(pod);
         let conditions = pod["status"]["conditions"].as_array().into_iter().flatten();
         if conditions.clone().any(|it| it["message"] == message.as_str()) {
             return true;

@@ -58,7 +58,7 @@ fn patience_s(taints: &Value, tolerations: &Value) -> Option<u64> {
 }
 
 /// `ToleratesTaint`.
-fn bears(toleration: &Value, taint: &Value) -> bool {
+pub(crate) fn bears(toleration: &Value, taint: &Value) -> bool {
     let text = |value: &Value| value.as_str().unwrap_or_default().to_string();
     let fits = |field: &str| {
         toleration[field].as_str().is_none_or(|own| own.is_empty() || taint[field] == own)

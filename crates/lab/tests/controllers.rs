@@ -225,7 +225,8 @@ fn a_pod_waits_until_a_node_has_room_for_what_it_requests() {
     session.ok("kubectl scale deployment big --replicas=3; sleep 10");
     let phases = "kubectl get pods --no-headers -o custom-columns=:.status.phase | sort";
     assert_eq!(session.ok(phases), "Pending\nRunning\nRunning\n");
-    session.says("kubectl get events", "2 Insufficient cpu");
+    session.says("kubectl get events", "0/3 nodes are available: 1 node(s) had untolerated taint(s), 2 Insufficient cpu. preemption: 0/3 nodes are \
+         available: 1 Preemption is not helpful for scheduling, 2 No preemption victims found for incoming pod.\n");
     let with =
         |phase: &str| format!("kubectl get pods --field-selector status.phase={phase} -o name");
     let waiting = session.ok(&with("Pending"));
@@ -233,4 +234,28 @@ fn a_pod_waits_until_a_node_has_room_for_what_it_requests() {
     session.ok("kubectl delete deployment,replicaset --all --cascade=orphan");
     session.ok(&format!("kubectl delete $({} | head -1); sleep 10", with("Running")));
     session.says(&with("Running"), &waiting);
+}
+
+#[test]
+fn a_daemon_stays_on_a_node_that_takes_no_new_pods() {
+    let mut session = Session::new();
+    session.ok("kubectl create deployment logs --image=nginx --dry-run=client -o yaml | \
+                sed -e s/Deployment/DaemonSet/ -e /replicas/d -e /strategy/d | kubectl create -f -; sleep 10");
+    let counts = "kubectl get ds logs -o jsonpath='{.status.desiredNumberScheduled} {.status.numberMisscheduled}'";
+    assert_eq!(session.ok(counts), "2 0");
+    let pods = session.ok("kubectl get pods -o name");
+    session.ok("kubectl taint node node01 old:NoSchedule; sleep 10");
+    assert_eq!(session.ok("kubectl get pods -o name"), pods);
+    assert_eq!(session.ok(counts), "1 1");
+    session.ok("kubectl taint node node01 old:NoExecute; sleep 10");
+    assert_eq!(session.ok(counts), "1 0");
+}
+
+#[test]
+fn a_new_node_has_a_minute_until_it_is_unreachable() {
+    let mut session = Session::new();
+    session.ok(r#"echo '{"apiVersion":"v1","kind":"Node","metadata":{"name":"new"}}' | kubectl create -f -"#);
+    let taint = "kubectl get node new -o jsonpath='{.spec.taints[0].key}'";
+    assert_eq!(session.ok(&format!("sleep 10; {taint}")), "node.kubernetes.io/not-ready");
+    assert_eq!(session.ok(&format!("sleep 60; {taint}")), "node.kubernetes.io/unreachable");
 }

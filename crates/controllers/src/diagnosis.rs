@@ -1,0 +1,101 @@
+//! Why no node takes a pod, in the words of `FailedScheduling` (`framework.FitError`, `defaultpreemption`).
+//!
+//! Left out: preemption itself. Where it would make room, the message says `not in this lab`.
+
+use apimachinery::Value;
+
+use crate::filters::{UNTOLERATED, refusal};
+use crate::noderesources::insufficient;
+
+/// What the nodes that were asked have against one pod.
+#[derive(Default)]
+pub(crate) struct Diagnosis {
+    nodes: usize,
+    reasons: Vec<String>,
+    /// Why it would not help to send less important pods away.
+    after_preemption: Vec<String>,
+    has_victims: bool,
+}
+
+impl Diagnosis {
+    /// Whether a node takes the pod beside those that are there. If not, it notes why.
+    pub(crate) fn fits(&mut self, node: &Value, there: &[&Value], pod: &Value) -> bool {
+        let reasons = |beside: &[&Value]| match refusal(node, pod) {
+            Some(why) => vec![why.into()],
+            // It has only just registered: its size and its taint are on their way.
+            None if node["status"]["allocatable"].is_null() => vec![UNTOLERATED.into()],
+            None => insufficient(node, beside, pod),
+        };
+        self.nodes += 1;
+        let now = reasons(there);
+        if now.is_empty() {
+            return true;
+        }
+        self.reasons.extend(now);
+        let priority = |pod: &Value| pod["spec"]["priority"].as_i64().unwrap_or(0);
+        let mut staying = there.to_vec();
+        staying.retain(|other| priority(other) >= priority(pod));
+        let then = if !reasons(&[]).is_empty() {
+            vec!["Preemption is not helpful for scheduling".into()]
+        } else if staying.len() == there.len() {
+            vec!["No preemption victims found for incoming pod".into()]
+        } else {
+            reasons(&staying)
+        };
+        self.has_victims |= then.is_empty();
+        self.after_preemption.extend(then);
+        false
+    }
+
+    pub(crate) fn message(&self, pod: &Value) -> String {
+        if self.nodes == 0 {
+            return "no nodes available to schedule pods".into();
+        }
+        let preemption = if pod["spec"]["preemptionPolicy"] == "Never" {
+            "not eligible due to preemptionPolicy=Never.".into()
+        } else if self.has_victims {
+            "not in this lab.".into()
+        } else {
+            self.counted(&self.after_preemption)
+        };
+        format!("{} preemption: {preemption}", self.counted(&self.reasons))
+    }
+
+    /// Sorted as texts, with their counts in front.
+    fn counted(&self, reasons: &[String]) -> String {
+        let count = |why: &String| reasons.iter().filter(|it| *it == why).count();
+        let mut texts: Vec<String> =
+            reasons.iter().map(|why| format!("{} {why}", count(why))).collect();
+        texts.sort();
+        texts.dedup();
+        format!("0/{} nodes are available: {}.", self.nodes, texts.join(", "))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn the_message_says_what_preemption_would_do() {
+        let pod = |cpu: &str, priority: i64| json!({"spec": {"priority": priority, "containers": [{"resources": {"requests": {"cpu": cpu}}}]}});
+        let ready = json!({"type": "Ready", "status": "True"});
+        let node = json!({"status": {"allocatable": {"cpu": "2"}, "conditions": [ready]}});
+        let mut polite = pod("1", 5);
+        polite["spec"]["preemptionPolicy"] = json!("Never");
+        for (new, end) in [
+            (pod("3", 5), "1 Preemption is not helpful for scheduling."),
+            (pod("1", 0), "1 No preemption victims found for incoming pod."),
+            (pod("2", 5), "preemption: 0/1 nodes are available: 1 Insufficient cpu."),
+            (pod("1", 5), "preemption: not in this lab."),
+            (polite, "preemption: not eligible due to preemptionPolicy=Never."),
+        ] {
+            let mut diagnosis = Diagnosis::default();
+            assert!(!diagnosis.fits(&node, &[&pod("1", 0), &pod("1", 9)], &new));
+            let message = diagnosis.message(&new);
+            assert!(message.ends_with(end), "{message}");
+        }
+    }
+}

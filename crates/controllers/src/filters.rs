@@ -1,0 +1,95 @@
+//! Whether a pod may be on a node, room aside: the scheduler's plugins `NodeUnschedulable`, `TaintToleration` and
+//! `NodeAffinity`, which daemon sets ask too.
+
+use apimachinery::Value;
+use serde_json::json;
+
+use crate::nodes::NOT_READY;
+use crate::replicasets::is_ready;
+use crate::tainteviction::bears;
+
+pub(crate) const UNTOLERATED: &str = "node(s) had untolerated taint(s)";
+
+/// Why a node does not take a new pod: the first reason, in the order of the plugins.
+pub(crate) fn refusal(node: &Value, pod: &Value) -> Option<&'static str> {
+    let minds = |key: &str| !tolerates(pod, &json!({ "key": key, "effect": "NoSchedule" }));
+    if node["spec"]["unschedulable"] == true && minds("node.kubernetes.io/unschedulable") {
+        return Some("node(s) were unschedulable");
+    }
+    let is_taint_on_its_way = !is_ready(node) && taints(node, "NoExecute").next().is_none();
+    let mut all = taints(node, "NoSchedule").chain(taints(node, "NoExecute"));
+    if (is_taint_on_its_way && minds(NOT_READY)) || all.any(|taint| !tolerates(pod, taint)) {
+        return Some(UNTOLERATED);
+    }
+    (!is_selected(node, pod)).then_some("node(s) didn't match Pod's node affinity/selector")
+}
+
+/// Whether a daemon's pod that is there may stay.
+pub(crate) fn keeps(node: &Value, pod: &Value) -> bool {
+    is_selected(node, pod) && taints(node, "NoExecute").all(|taint| tolerates(pod, taint))
+}
+
+fn taints<'a>(node: &'a Value, effect: &'a str) -> impl Iterator<Item = &'a Value> {
+    node["spec"]["taints"].as_array().into_iter().flatten().filter(move |it| it["effect"] == effect)
+}
+
+fn tolerates(pod: &Value, taint: &Value) -> bool {
+    pod["spec"]["tolerations"].as_array().into_iter().flatten().any(|it| bears(it, taint))
+}
+
+fn is_selected(node: &Value, pod: &Value) -> bool {
+    let mut wanted = pod["spec"]["nodeSelector"].as_object().into_iter().flatten();
+    wanted.all(|(name, value)| node["metadata"]["labels"][name] == *value) && is_fit(node, pod)
+}
+
+/// Whether a node fits one of the terms that a pod's affinity asks for.
+fn is_fit(node: &Value, pod: &Value) -> bool {
+    let wanted =
+        &pod["spec"]["affinity"]["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"];
+    let Some(terms) = wanted["nodeSelectorTerms"].as_array() else { return true };
+    let meets = |wish: &Value, value: &Value| {
+        let mut values = wish["values"].as_array().into_iter().flatten();
+        let number = |text: &Value| text.as_str()?.parse::<i64>().ok();
+        let numbers = number(value).zip(number(&wish["values"][0]));
+        match wish["operator"].as_str() {
+            Some("In") => values.any(|it| it == value),
+            Some("NotIn") => !values.any(|it| it == value),
+            Some("Exists") => !value.is_null(),
+            Some("DoesNotExist") => value.is_null(),
+            Some("Gt") => numbers.is_some_and(|(label, bound)| label > bound),
+            Some("Lt") => numbers.is_some_and(|(label, bound)| label < bound),
+            _ => false,
+        }
+    };
+    terms.iter().any(|term| {
+        let list = |field: &str| term[field].as_array().cloned().unwrap_or_default();
+        let labels = &node["metadata"]["labels"];
+        let named = |wish: &Value| meets(wish, &node["metadata"]["name"]);
+        let labelled =
+            |wish: &Value| meets(wish, &labels[wish["key"].as_str().unwrap_or_default()]);
+        list("matchFields").iter().all(named) && list("matchExpressions").iter().all(labelled)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn labels_are_compared_as_numbers() {
+        for (label, operator, fits) in [
+            ("10", "Gt", true),
+            ("9", "Gt", false),
+            ("10", "Lt", false),
+            ("8", "Lt", true),
+            ("x", "Lt", false),
+        ] {
+            let wish = json!({"key": "cores", "operator": operator, "values": ["9"]});
+            let pod = json!({"spec": {"affinity": {"nodeAffinity": {
+                "requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [{"matchExpressions": [wish]}]},
+            }}}});
+            let node = json!({"metadata": {"labels": {"cores": label}}});
+            assert_eq!(keeps(&node, &pod), fits, "{label} {operator} 9");
+        }
+    }
+}

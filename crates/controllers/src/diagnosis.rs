@@ -4,7 +4,7 @@
 
 use apimachinery::Value;
 
-use crate::filters::{UNTOLERATED, refusal};
+use crate::filters::refusal;
 use crate::noderesources::insufficient;
 
 /// What the nodes that were asked have against one pod.
@@ -22,8 +22,6 @@ impl Diagnosis {
     pub(crate) fn fits(&mut self, node: &Value, there: &[&Value], pod: &Value) -> bool {
         let reasons = |beside: &[&Value]| match refusal(node, pod) {
             Some(why) => vec![why.into()],
-            // It has only just registered: its size and its taint are on their way.
-            None if node["status"]["allocatable"].is_null() => vec![UNTOLERATED.into()],
             None => insufficient(node, beside, pod),
         };
         self.nodes += 1;

@@ -8,8 +8,6 @@ use crate::nodes::NOT_READY;
 use crate::replicasets::is_ready;
 use crate::tainteviction::bears;
 
-pub(crate) const UNTOLERATED: &str = "node(s) had untolerated taint(s)";
-
 /// Why a node does not take a new pod: the first reason, in the order of the plugins.
 pub(crate) fn refusal(node: &Value, pod: &Value) -> Option<&'static str> {
     let minds = |key: &str| !tolerates(pod, &json!({ "key": key, "effect": "NoSchedule" }));
@@ -19,7 +17,7 @@ pub(crate) fn refusal(node: &Value, pod: &Value) -> Option<&'static str> {
     let is_taint_on_its_way = !is_ready(node) && taints(node, "NoExecute").next().is_none();
     let mut all = taints(node, "NoSchedule").chain(taints(node, "NoExecute"));
     if (is_taint_on_its_way && minds(NOT_READY)) || all.any(|taint| !tolerates(pod, taint)) {
-        return Some(UNTOLERATED);
+        return Some("node(s) had untolerated taint(s)");
     }
     (!is_selected(node, pod)).then_some("node(s) didn't match Pod's node affinity/selector")
 }

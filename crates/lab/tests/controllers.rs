@@ -220,6 +220,7 @@ fn roles_that_are_made_of_others_have_their_rules() {
 fn a_pod_waits_until_a_node_has_room_for_what_it_requests() {
     let mut session = Session::new();
     assert!(!session.ok("kubectl get events -A").contains("Insufficient"));
+    assert!(!session.ok("kubectl get events -A | grep kube-proxy").contains("FailedScheduling"));
     session.ok("kubectl create deployment big --image=nginx --replicas=0");
     session.ok("kubectl set resources deployment big --requests=cpu=1500m");
     session.ok("kubectl scale deployment big --replicas=3; sleep 10");

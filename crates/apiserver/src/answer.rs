@@ -179,7 +179,7 @@ pub(crate) fn status_text(status: &Status) -> String {
         .string_or_none("message", &status.message)
         .string_or_none("reason", &status.reason)
         .raw_or_none("details", details)
-        .number_or_none("code", if status.code < 300 { 0 } else { status.code })
+        .number_or_none("code", status.code)
         .end()
 }
 

@@ -21,14 +21,14 @@ use crate::answer::{
     Outcome, json_body, list_text, method_not_allowed, refused, status_text, text_body,
 };
 use crate::audit::Origin;
-use crate::authz::Mode;
+use crate::authz::{self, Mode};
 use crate::door::{self, Entry};
 use crate::endings::EndingNamespaces;
 use crate::etcd::Etcd;
 use crate::health::{self, Health};
 use crate::lists::{Scope, wants_table};
 use crate::nodes;
-use crate::objects::{Place, name_of, nothing_there};
+use crate::objects::{DeleteOptions, Place, name_of, nothing_there};
 use crate::openapi;
 use crate::registry::{Registry, Resource, group_version};
 use crate::request::{Request, Target};
@@ -286,9 +286,17 @@ async fn of_resource(
             (200, object, warnings)
         }
         ("DELETE", Some(name)) if subresource.is_empty() => {
-            (200, place(name).delete(request).await?, Vec::new())
+            let options = DeleteOptions::of(request)?;
+            let left = if options.is_unsafe() {
+                authz::admit_unsafe_delete(server, &request.user, target, &resource.named).await?;
+                place(name).delete_corrupt(&options).await?
+            } else {
+                place(name).delete(&options).await?
+            };
+            (200, left, Vec::new())
         }
         ("DELETE", None) => {
+            let options = DeleteOptions::of_collection(request)?;
             let (objects, meta) = scope.list(request).await?;
             for object in &objects {
                 let text = |field: &str| object["metadata"][field].as_str().map(String::from);
@@ -300,7 +308,7 @@ async fn of_resource(
                     name: &name,
                     subresource,
                 };
-                place.delete(request).await?;
+                place.delete(&options).await?;
             }
             return Ok((200, listed(server, request, resource, &objects, meta), Vec::new()));
         }
@@ -367,9 +375,10 @@ pub(crate) fn shown(
     }
 }
 
+/// A usual deletion names no code.
 fn success_text(object: &Value) -> String {
-    let details = Some(object["details"].clone());
-    status_text(&Status { details, ..Status::new(200, "", "") })
+    let code = object["code"].as_u64().and_then(|code| code.try_into().ok()).unwrap_or(0);
+    status_text(&Status { details: object.get("details").cloned(), ..Status::new(code, "", "") })
 }
 
 /// `Scale` in the order of its struct.

@@ -8,6 +8,7 @@ mod controllers;
 mod course_notes;
 mod cut_off;
 mod data_dirs;
+mod deletions;
 mod drills;
 mod foreign;
 mod frame;

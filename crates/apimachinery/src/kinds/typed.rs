@@ -4,7 +4,7 @@
 use proto::base64::{decode_padded, encode_padded};
 use serde_json::{Map, Value};
 
-use super::{Field, Kind, Shape, Type, quantity, time};
+use super::{Field, Kind, Shape, TABLE, Type, quantity, time};
 
 /// The object as the API server would give it back.
 pub fn typed(kind: &Kind, object: &Value) -> Result<Value, String> {
@@ -13,6 +13,13 @@ pub fn typed(kind: &Kind, object: &Value) -> Result<Value, String> {
     fields.insert("apiVersion".into(), kind.api_version.into());
     fields.insert("kind".into(), kind.name.into());
     Ok(Value::Object(fields))
+}
+
+/// The same for a struct that is no kind, by Go's name for it.
+pub fn typed_part(name: &str, value: &Value) -> Result<Value, String> {
+    let of = TABLE.types.iter().find(|of| of.name == name);
+    let of = of.ok_or_else(|| format!("no type {name} is known"))?;
+    Reader { owner: of.name, path: Vec::new() }.object(of, value).map(Value::Object)
 }
 
 struct Reader {

@@ -212,6 +212,21 @@ pub(crate) async fn admit(
     }
 }
 
+/// To delete what cannot be read is a verb of its own, beside `delete`.
+pub(crate) async fn admit_unsafe_delete(
+    server: &Rc<Server>,
+    user: &User,
+    target: &Target,
+    named: &Named,
+) -> Result<(), Status> {
+    let verb = "unsafe-delete-ignore-read-errors";
+    let wish = Wish { verb: verb.into(), what: What::Objects(target.clone()) };
+    decide(server, user, &wish).await.map(drop).map_err(|why| {
+        let why = format!("not permitted to do \"{verb}\", reason: {why}");
+        named.forbidden(target.name.as_deref().unwrap_or_default(), &why)
+    })
+}
+
 /// Whoever `--as` and `--as-group` name, if the user may speak for them.
 async fn impersonated(server: &Rc<Server>, user: User, request: &Request) -> Result<User, Status> {
     let name = request.header("Impersonate-User").to_string();

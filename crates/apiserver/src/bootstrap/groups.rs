@@ -6,8 +6,8 @@ use std::rc::Rc;
 use apimachinery::Value;
 use serde_json::json;
 
-use super::{Job, OWN, create, request};
-use crate::objects::Place;
+use super::{Job, OWN, create};
+use crate::objects::{DeleteOptions, Place};
 use crate::serve::Server;
 
 /// With the places that they take in discovery.
@@ -85,7 +85,7 @@ pub(crate) async fn withdraw(server: &Rc<Server>, definition: &Value) {
     for name in names(definition).into_iter().filter(|name| !others.contains(name)) {
         let place =
             Place { server, resource: &resource, namespace: None, name: &name, subresource: "" };
-        let _ = place.delete(&request(OWN, "", &Value::Null)).await;
+        let _ = place.delete(&DeleteOptions::default()).await;
     }
 }
 

@@ -13,7 +13,7 @@ use serde_json::json;
 
 use crate::answer::{Cause, Outcome, internal};
 
-use crate::objects::Place;
+use crate::objects::{DeleteOptions, Place};
 use crate::request::Request;
 use crate::serve::Server;
 use crate::storage::{self, Form};
@@ -217,7 +217,7 @@ pub(super) async fn end(place: &Place<'_>, service: &Value) {
             name: address,
             subresource: "",
         };
-        let _ = Box::pin(place.delete(&Request::own())).await;
+        let _ = Box::pin(place.delete(&DeleteOptions::default())).await;
     }
     changed(place, &Value::Null, service).await;
 }

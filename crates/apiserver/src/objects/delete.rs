@@ -14,23 +14,38 @@ use super::*;
 const IMMORTAL: [&str; 3] = ["default", "kube-public", "kube-system"];
 
 impl Place<'_> {
-    pub(crate) async fn delete(&self, request: &Request) -> Outcome<Value> {
-        let options = if request.body().is_empty() { json!({}) } else { request.json()? };
-        self.delete_with(request, options).await
-    }
-
     /// What `kubectl drain` asks for. Budgets for disruptions are not looked at.
     pub(crate) async fn evict(&self, request: &Request) -> Outcome<Value> {
-        let options = request.json()?["deleteOptions"].take();
-        let options = if options.is_object() { options } else { json!({}) };
-        let place = Place { subresource: "", ..*self };
-        place.delete_with(request, options).await?;
+        let options = DeleteOptions::of_eviction(request, self.name)?;
+        Place { subresource: "", ..*self }.delete(&options).await?;
         Ok(Status::new(201, "", "").to_json())
     }
 
-    async fn delete_with(&self, request: &Request, options: Value) -> Outcome<Value> {
-        let is_dry =
-            request.is_dry() || options["dryRun"].as_array().is_some_and(|all| !all.is_empty());
+    /// Takes away a value that cannot be read, and only such a one (`corrupt_obj_deleter.go`). Nobody knows its
+    /// finalizers or what it owns, so nothing waits and nothing is cleared up.
+    pub(crate) async fn delete_corrupt(&self, options: &DeleteOptions) -> Outcome<Value> {
+        let (etcd, key, named) = (&self.server.etcd, self.key(), &self.resource.named);
+        for _ in 0..ROUNDS_MAX {
+            let stored = self.stored().await?;
+            if stored.object.is_ok() {
+                let why =
+                    "unsafe deletion is not allowed because the object is decodable from storage";
+                return Err(self.invalid_object(why));
+            }
+            if !options.is_dry() {
+                let written = storage::delete(etcd, &key, stored.revision).await;
+                if let Written::Changed(_) = written.map_err(|error| error.told())? {
+                    continue;
+                }
+            }
+            let details = Some(json!({ "name": self.name, "kind": named.kind }));
+            return Ok(Status { details, ..Status::new(200, "", "") }.to_json());
+        }
+        Err(named.modified(self.name))
+    }
+
+    pub(crate) async fn delete(&self, options: &DeleteOptions) -> Outcome<Value> {
+        let (is_dry, waits_for, options) = (options.is_dry(), options.finalizer(), &options.0);
         let named = &self.resource.named;
         if named.kind == "Namespace" && IMMORTAL.contains(&self.name) {
             let message = format!(
@@ -42,12 +57,6 @@ impl Place<'_> {
         if named.kind == "Namespace" {
             self.server.ending_namespaces.add(self.name, self.server.kernel.now_us());
         }
-        let policy = options["propagationPolicy"].as_str().unwrap_or_default();
-        let waits_for = match policy {
-            "Foreground" => Some("foregroundDeletion"),
-            "Orphan" => Some("orphan"),
-            _ => None,
-        };
         let kernel = &self.server.kernel;
         let now = meta::now(kernel);
         let left = std::cell::Cell::new(false);
@@ -68,7 +77,7 @@ impl Place<'_> {
             if self.resource.is_definition() {
                 definitions::end(&mut object, &now);
             }
-            if let Some(ending) = endings::begin(before, &options, kernel) {
+            if let Some(ending) = endings::begin(before, options, kernel) {
                 left.set(true);
                 return Ok(Next::Put(ending));
             }

@@ -3,6 +3,7 @@
 
 mod create;
 mod delete;
+mod options;
 mod read;
 mod scales;
 mod status;
@@ -20,6 +21,8 @@ use crate::request::Request;
 use crate::serve::Server;
 use crate::storage::{self, Stored, Written, with_revision};
 use crate::{built_in, meta};
+
+pub(crate) use options::DeleteOptions;
 
 /// Rounds of a write that others get ahead of.
 const ROUNDS_MAX: u32 = 5;
@@ -75,12 +78,25 @@ impl Place<'_> {
         }
     }
 
+    /// What etcd has now.
+    async fn stored(&self) -> Outcome<Stored> {
+        let stored = storage::get(&self.server.etcd, &self.key(), self.resource.form).await;
+        stored
+            .map_err(|error| error.told())?
+            .ok_or_else(|| self.resource.named.not_found(self.name))
+    }
+
+    /// What is stored is not what the request takes it for.
+    fn invalid_object(&self, why: &str) -> Status {
+        let why = format!(
+            "StorageError: invalid object, Code: 4, Key: {}, ResourceVersion: 0, AdditionalErrorMsg: {why}",
+            self.key()
+        );
+        self.resource.named.conflict(self.name, &why)
+    }
+
     pub(crate) async fn get(&self) -> Outcome<Value> {
-        let stored = storage::get(&self.server.etcd, &self.key(), self.resource.form)
-            .await
-            .map_err(|error| error.told())?;
-        let stored = stored.ok_or_else(|| self.resource.named.not_found(self.name))?;
-        let object = self.object(&stored)?;
+        let object = self.object(&self.stored().await?)?;
         match self.subresource {
             "scale" => self.scale(&object),
             _ => Ok(object),
@@ -102,10 +118,7 @@ impl Place<'_> {
                 Some(stored) => stored,
                 None => {
                     is_sure = true;
-                    let stored = storage::get(&server.etcd, &key, self.resource.form)
-                        .await
-                        .map_err(|error| error.told())?;
-                    stored.ok_or_else(|| self.resource.named.not_found(self.name))?
+                    self.stored().await?
                 }
             };
             let made = self.object(&stored).and_then(|before| Ok((change(&before)?, before)));

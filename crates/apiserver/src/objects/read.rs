@@ -21,6 +21,11 @@ impl Place<'_> {
         mut object: Value,
     ) -> Outcome<(Value, Vec<String>)> {
         let (kind, version) = (&self.resource.named.kind, self.resource.api_version());
+        // The path says what a built-in kind's body leaves out.
+        if let Some(fields) = object.as_object_mut().filter(|_| self.resource.kind().is_some()) {
+            fields.entry("kind").or_insert_with(|| kind.as_str().into());
+            fields.entry("apiVersion").or_insert_with(|| version.as_str().into());
+        }
         let given = |field: &str| object[field].as_str().unwrap_or_default().to_string();
         let (given_kind, given_version) = (given("kind"), given("apiVersion"));
         if given_kind.is_empty() {

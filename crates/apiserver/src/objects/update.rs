@@ -35,12 +35,9 @@ impl Place<'_> {
         }
         let (wanted, uid) = (text(&new, "uid"), text(before, "uid"));
         if !wanted.is_empty() && wanted != uid {
-            let why = format!(
-                "StorageError: invalid object, Code: 4, Key: {}, ResourceVersion: 0, AdditionalErrorMsg: \
-                 Precondition failed: UID in precondition: {wanted}, UID in object meta: {uid}",
-                self.key()
-            );
-            return Err(named.conflict(self.name, &why));
+            return Err(self.invalid_object(&format!(
+                "Precondition failed: UID in precondition: {wanted}, UID in object meta: {uid}"
+            )));
         }
         let old_meta = before["metadata"].clone();
         let fields = meta::of(&mut new);

@@ -24,7 +24,7 @@ use proto::{Profile, http};
 use crate::answer::Outcome;
 use crate::etcd::{Client, Etcd, Settings};
 use crate::log::Log;
-use crate::objects::Place;
+use crate::objects::{DeleteOptions, Place};
 use crate::registry::Resource;
 use crate::request::Request;
 use crate::serve::Server;
@@ -257,7 +257,7 @@ impl Bench {
                     });
                     place.patch(&request).await.map(|done| done.0)
                 }
-                _ => place.delete(&request).await,
+                _ => place.delete(&DeleteOptions::of(&request)?).await,
             }
         };
         self.run(work).0

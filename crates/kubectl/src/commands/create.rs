@@ -1,5 +1,6 @@
 //! `kubectl create`: objects from files, and those that generators make from flags.
 
+use super::raw;
 use super::write::Writer;
 pub(crate) use super::write::{LAST_APPLIED, save_config};
 use crate::client::Resource;
@@ -19,12 +20,18 @@ pub(super) async fn run(context: &Context) -> Outcome {
     let dry_run = writer.dry_run;
     let printer = Printer::new(context, &format!("created{}", dry_run.suffix())).await?;
     manifests::require(context)?;
+    if raw::is_asked(context) {
+        if context.flags.bool("edit") {
+            return Err(raw::excludes("--edit"));
+        }
+        if !context.flags.text("selector").is_empty() {
+            return Err(raw::excludes("--selector (-l)"));
+        }
+        return raw::send(context, "POST").await;
+    }
     if context.flags.bool("edit") {
         context.client().await?.discovery(context).await?;
         return Err(Failure::not_here("create --edit"));
-    }
-    if !context.flags.text("raw").is_empty() {
-        return Err(Failure::not_here("create --raw"));
     }
     let (namespace, is_explicit) = context.namespace()?;
     let validates = context.flags.text("validate") != "false";

@@ -1,10 +1,11 @@
-//! `kubectl delete`. Left out: `--raw`.
+//! `kubectl delete`.
 
 use apimachinery::Value;
 use serde_json::json;
 
+use super::raw;
 use super::waiting::{limit_us, timed_out, until};
-use crate::client::{Request, query};
+use crate::client::Request;
 use crate::context::{Context, DryRun};
 use crate::failure::{Failure, Outcome, all};
 use crate::requested::{Rules, Target, find};
@@ -42,9 +43,10 @@ impl Deletion {
         if self.grace >= 0 {
             options["gracePeriodSeconds"] = self.grace.into();
         }
-        let dry_run = if self.dry_run == DryRun::Server { "All" } else { "" };
-        let path = format!("{}{}", target.path(), query(&[("dryRun", dry_run)]));
-        let request = Request::with("DELETE", path, &options).about(target.about());
+        if self.dry_run == DryRun::Server {
+            options["dryRun"] = json!(["All"]);
+        }
+        let request = Request::with("DELETE", target.path(), &options).about(target.about());
         context.client().await?.object(request).await
     }
 
@@ -135,8 +137,11 @@ pub(super) async fn run(context: &Context) -> Outcome {
         grace => grace,
     };
     let dry_run = context.dry_run().await?;
-    if flags.changed("raw") {
-        return Err(Failure::not_here("delete --raw"));
+    if raw::is_asked(context) {
+        if flags.bool("interactive") {
+            return Err("--interactive can not be used with --raw".into());
+        }
+        return raw::send(context, "DELETE").await;
     }
     let found = find(context, Rules::default(), false).await?;
     let output = flags.text("output");

@@ -3,7 +3,7 @@
 use apimachinery::Value;
 use serde_json::json;
 
-use super::watch;
+use super::{raw, watch};
 use crate::client::{Request, Resource, table_header};
 use crate::context::Context;
 use crate::failure::{Failure, Outcome, all};
@@ -22,8 +22,8 @@ pub(super) fn is_table(context: &Context) -> bool {
 
 pub(super) async fn run(context: &Context) -> Outcome {
     let flags = &context.flags;
-    if !flags.text("raw").is_empty() {
-        return raw(context).await;
+    if raw::is_asked(context) {
+        return raw::get(context).await;
     }
     context.namespace()?;
     let watches = flags.bool("watch") || flags.bool("watch-only");
@@ -73,39 +73,6 @@ fn check(context: &Context) -> Outcome {
         return Err(
             "--output-watch-events option can only be used with --watch or --watch-only".into()
         );
-    }
-    Ok(())
-}
-
-/// `--raw`: the body as it is.
-async fn raw(context: &Context) -> Outcome {
-    let flags = &context.flags;
-    let target = flags.text("raw");
-    if !context.words.is_empty() {
-        return Err("arguments may not be passed when --raw is specified".into());
-    }
-    if flags.bool("watch") || flags.bool("watch-only") || !flags.text("selector").is_empty() {
-        return Err("--raw may not be specified with other flags that filter the server request or alter the output"
-            .into());
-    }
-    if !flags.text("output").is_empty() {
-        return Err("--raw and --output are mutually exclusive".into());
-    }
-    if !target.starts_with('/') {
-        let quoted = golang::quote::quote(target.as_bytes());
-        return Err(Failure::Text(format!(
-            "--raw must be a valid URL path: parse {quoted}: invalid URI for request"
-        )));
-    }
-    let client = context.client().await?;
-    let goes_on = ["watch=1", "watch=true", "follow=true"].iter().any(|part| target.contains(part));
-    if !goes_on {
-        let body = client.body(Request::get(target)).await?;
-        return context.out(body).await;
-    }
-    let mut lines = client.watch(Request::get(target)).await?;
-    while let Some(line) = lines.next().await {
-        context.out([&line[..], b"\n"].concat()).await?;
     }
     Ok(())
 }

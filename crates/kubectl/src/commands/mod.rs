@@ -20,6 +20,7 @@ mod mark;
 mod patch;
 mod pods;
 mod proxy;
+mod raw;
 mod replace;
 mod scale;
 mod server;

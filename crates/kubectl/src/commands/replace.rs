@@ -1,9 +1,10 @@
-//! `kubectl replace`. Left out: `--raw`.
+//! `kubectl replace`.
 
 use super::delete::Deletion;
+use super::raw;
 use super::write::{Writer, save_config};
 use crate::context::{Context, DryRun};
-use crate::failure::{Failure, Outcome, all};
+use crate::failure::{Outcome, all};
 use crate::manifests;
 use crate::output::Printer;
 use crate::requested::target;
@@ -25,8 +26,8 @@ pub(super) async fn run(context: &Context) -> Outcome {
     if forces && writer.dry_run != DryRun::None {
         return Err("--dry-run can not be used when --force is set".into());
     }
-    if !flags.text("raw").is_empty() {
-        return Err(Failure::not_here("replace --raw"));
+    if raw::is_asked(context) {
+        return raw::send(context, "PUT").await;
     }
     let (mut targets, mut failures) = (Vec::new(), Vec::new());
     for manifest in manifests::read(context, flags.text("validate") != "false").await? {

@@ -6,7 +6,7 @@ use apimachinery::Value;
 use serde_json::json;
 
 use super::change::send;
-use crate::client::{Request, query};
+use crate::client::Request;
 use crate::context::{Context, DryRun};
 use crate::describe::{Describer, controller, escaped, unix_s};
 use crate::failure::{Failure, Outcome, all};
@@ -256,8 +256,10 @@ async fn remove(context: &Context, pod: &Value, dry_run: DryRun, evicts: bool) -
     if grace_s >= 0 {
         options["gracePeriodSeconds"] = json!(grace_s);
     }
+    if dry_run == DryRun::Server {
+        options["dryRun"] = json!(["All"]);
+    }
     let path = format!("/api/v1/namespaces/{namespace}/pods/{name}");
-    let query = query(&[("dryRun", if dry_run == DryRun::Server { "All" } else { "" })]);
     let eviction = json!({
         "apiVersion": "policy/v1",
         "kind": "Eviction",
@@ -266,8 +268,8 @@ async fn remove(context: &Context, pod: &Value, dry_run: DryRun, evicts: bool) -
     });
     loop {
         let request = match evicts {
-            true => Request::with("POST", format!("{path}/eviction{query}"), &eviction),
-            false => Request::with("DELETE", format!("{path}{query}"), &options),
+            true => Request::with("POST", format!("{path}/eviction"), &eviction),
+            false => Request::with("DELETE", &path, &options),
         };
         let what = format!("error when evicting pods/\"{name}\" -n \"{namespace}\"");
         match context.client().await?.object(request).await {

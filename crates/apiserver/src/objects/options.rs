@@ -1,0 +1,121 @@
+//! `DeleteOptions`: where a request has them (`endpoints/handlers/delete.go`), and which of them do not go together.
+
+use apimachinery::Value;
+use apimachinery::json::compact;
+use apimachinery::kinds::typed_part;
+use apimachinery::status::Status;
+use golang::number::parse_int;
+use serde_json::json;
+
+use crate::answer::{Cause, Named, Outcome, bad_request};
+use crate::request::Request;
+
+const KIND: &str = "DeleteOptions";
+/// Asks for the deletion of a value that cannot be read.
+const UNSAFE: &str = "ignoreStoreReadErrorWithClusterBreakingPotential";
+const POLICY: &str = "propagationPolicy";
+const ORPHANS: &str = "orphanDependents";
+const GRACE: &str = "gracePeriodSeconds";
+const POLICIES: [&str; 3] = ["Foreground", "Background", "Orphan"];
+
+/// Options that have been checked.
+#[derive(Default)]
+pub(crate) struct DeleteOptions(pub(super) Value);
+
+impl DeleteOptions {
+    /// Those of the body; only without one does the query count.
+    pub(crate) fn of(request: &Request) -> Outcome<DeleteOptions> {
+        if !request.body().is_empty() {
+            return DeleteOptions::read(&request.json()?);
+        }
+        let mut given = json!({ "dryRun": request.queries("dryRun").collect::<Value>() });
+        if let Some(text) = request.query(GRACE) {
+            given[GRACE] = parse_int(text, 10).map_err(bad_request)?.into();
+        }
+        if let Some(policy) = request.query(POLICY) {
+            given[POLICY] = policy.into();
+        }
+        for name in [ORPHANS, UNSAFE] {
+            if let Some(text) = request.query(name) {
+                given[name] = (text != "0" && !text.eq_ignore_ascii_case("false")).into();
+            }
+        }
+        DeleteOptions::read(&given)
+    }
+
+    /// Null is as good as none.
+    fn read(given: &Value) -> Outcome<DeleteOptions> {
+        let options = DeleteOptions(typed_part(KIND, given).map_err(bad_request)?);
+        let is_set = |name: &&str| !options.0[name].is_null();
+        let (policy, dry_run) = (&options.0[POLICY], &options.0["dryRun"]);
+        let mut causes = Vec::new();
+        if is_set(&POLICY) && is_set(&ORPHANS) {
+            let why = "orphanDependents and deletionPropagation cannot be both set";
+            causes.push(Cause::invalid(POLICY, &compact(policy), why));
+        }
+        if policy.as_str().is_some_and(|policy| !POLICIES.contains(&policy)) {
+            let known: Vec<_> =
+                POLICIES.iter().chain(&["nil"]).map(|it| format!("\"{it}\"")).collect();
+            causes.push(Cause::unsupported(POLICY, &compact(policy), &known));
+        }
+        if dry_run.as_array().into_iter().flatten().any(|stage| stage != "All") {
+            causes.push(Cause::unsupported("dryRun", &compact(dry_run), &["\"All\"".into()]));
+        }
+        if options.is_unsafe() {
+            for name in [POLICY, ORPHANS, GRACE, "preconditions"].into_iter().filter(is_set) {
+                let why = format!("cannot be set together with .{name}");
+                causes.push(Cause::invalid(UNSAFE, "true", &why));
+            }
+        }
+        if causes.is_empty() { Ok(options) } else { Err(invalid(&causes)) }
+    }
+
+    /// The same for all objects of a list.
+    pub(crate) fn of_collection(request: &Request) -> Outcome<DeleteOptions> {
+        let options = DeleteOptions::of(request)?;
+        if options.is_unsafe() {
+            let why = "is not allowed with DELETECOLLECTION, try again after removing the option";
+            return Err(invalid(&[Cause::invalid(UNSAFE, "true", why)]));
+        }
+        Ok(options)
+    }
+
+    /// Those inside an `Eviction`, which may be a dry run by its query too.
+    pub(super) fn of_eviction(request: &Request, pod: &str) -> Outcome<DeleteOptions> {
+        let mut options = DeleteOptions::read(&request.json()?["deleteOptions"])?;
+        if options.is_unsafe() {
+            let why = "can not be set for pod eviction, try after removing the option";
+            let cause = Cause::invalid(&format!("deleteOptions.{UNSAFE}"), "true", why);
+            return Err(named("policy", "Eviction").invalid(pod, &[cause]));
+        }
+        if request.is_dry() {
+            options.0["dryRun"] = json!(["All"]);
+        }
+        Ok(options)
+    }
+
+    pub(crate) fn is_unsafe(&self) -> bool {
+        self.0[UNSAFE] == true
+    }
+
+    pub(super) fn is_dry(&self) -> bool {
+        !self.0["dryRun"][0].is_null()
+    }
+
+    /// What keeps the object until the garbage collector has seen to those that it owns.
+    pub(super) fn finalizer(&self) -> Option<&'static str> {
+        match self.0[POLICY].as_str() {
+            Some("Foreground") => Some("foregroundDeletion"),
+            Some("Orphan") => Some("orphan"),
+            _ => (self.0[ORPHANS] == true).then_some("orphan"),
+        }
+    }
+}
+
+fn invalid(causes: &[Cause]) -> Status {
+    named("meta.k8s.io", KIND).invalid("", causes)
+}
+
+fn named(group: &str, kind: &str) -> Named {
+    Named { group: group.into(), plural: String::new(), kind: kind.into() }
+}

@@ -1,0 +1,72 @@
+//! `--raw` of `get`, `create`, `replace` and `delete` (`pkg/rawhttp`): a file's bytes go to a path as they are, and
+//! the answer is printed as it is.
+
+use crate::client::Request;
+use crate::context::Context;
+use crate::failure::{Failure, Outcome};
+
+pub(super) fn is_asked(context: &Context) -> bool {
+    !context.flags.text("raw").is_empty()
+}
+
+/// The path that is asked for.
+fn target(context: &Context) -> Outcome<&str> {
+    if !context.flags.text("output").is_empty() {
+        return Err(excludes("--output"));
+    }
+    let target = context.flags.text("raw");
+    if !target.starts_with('/') {
+        let quoted = golang::quote::quote(target.as_bytes());
+        return Err(Failure::Text(format!(
+            "--raw must be a valid URL path: parse {quoted}: invalid URI for request"
+        )));
+    }
+    Ok(target)
+}
+
+pub(super) fn excludes(flag: &str) -> Failure {
+    Failure::Text(format!("--raw and {flag} are mutually exclusive"))
+}
+
+pub(super) async fn get(context: &Context) -> Outcome {
+    let flags = &context.flags;
+    if !context.words.is_empty() {
+        return Err("arguments may not be passed when --raw is specified".into());
+    }
+    if flags.bool("watch") || flags.bool("watch-only") || !flags.text("selector").is_empty() {
+        return Err("--raw may not be specified with other flags that filter the server request or alter the output"
+            .into());
+    }
+    let target = target(context)?;
+    let client = context.client().await?;
+    let goes_on = ["watch=1", "watch=true", "follow=true"].iter().any(|part| target.contains(part));
+    if !goes_on {
+        let body = client.body(Request::get(target)).await?;
+        return context.out(body).await;
+    }
+    let mut lines = client.watch(Request::get(target)).await?;
+    while let Some(line) = lines.next().await {
+        context.out([&line[..], b"\n"].concat()).await?;
+    }
+    Ok(())
+}
+
+/// With the file of `-f` for a body; only a deletion does without one.
+pub(super) async fn send(context: &Context, method: &'static str) -> Outcome {
+    let files = context.flags.slice("filename");
+    if files.len() > 1 || files.is_empty() && method != "DELETE" {
+        return Err("--raw can only use a single local file or stdin".into());
+    }
+    if files.iter().any(|file| file.starts_with("http://") || file.starts_with("https://")) {
+        return Err("--raw cannot read from a url".into());
+    }
+    if context.flags.bool("recursive") {
+        return Err(excludes("--recursive"));
+    }
+    let mut request = Request { method, ..Request::get(target(context)?) };
+    if let Some(file) = files.first() {
+        request.body = context.read(file).await.map_err(|why| format!("open {file}: {why}"))?;
+    }
+    let body = context.client().await?.body(request).await?;
+    context.out(body).await
+}

@@ -15,6 +15,7 @@ fn what_is_left_out_says_so_and_what_kubernetes_lacks_too_is_not_found() {
     ] {
         session.says(&format!("kubectl get --raw {path}"), said);
     }
+    session.says("kubectl explain pod.spec.hostname", "<its description is not in this lab>");
     for (version, said) in
         [("v1", "not in this lab; autoscaling/v2 is"), ("v9", "no matches for kind")]
     {

@@ -4,6 +4,7 @@
 mod render;
 
 use apimachinery::Value;
+use apimachinery::resources::of_kind;
 
 use crate::client::{Client, Request, Resource};
 use crate::context::Context;
@@ -71,7 +72,8 @@ pub(super) async fn run(context: &Context) -> Outcome {
     }
     head.push_str(&format!("KIND:       {}\nVERSION:    {}\n\n", text("kind"), text("version")));
     context.out(head).await?;
-    let schemas = Schemas::of(&document);
+    let is_built_in = of_kind(&resource.api_version(), text("kind")).is_some();
+    let schemas = Schemas::of(&document, is_built_in);
     let Some(schema) = schemas.of_kind(kind) else {
         return Err(format!("GVK {kind} not found in OpenAPI schema").into());
     };

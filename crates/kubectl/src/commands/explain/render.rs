@@ -12,14 +12,23 @@ pub(super) struct Asked<'a> {
 }
 
 /// The schemas of a document, which refer to each other.
-pub(super) struct Schemas<'a>(&'a Value);
+pub(super) struct Schemas<'a> {
+    all: &'a Value,
+    /// Of Kubernetes' own types, which a real server describes where the lab's does not.
+    is_built_in: bool,
+}
 
 /// The references that were followed on the way to a schema.
 type Way<'a> = Vec<&'a str>;
 
 impl<'a> Schemas<'a> {
-    pub(super) fn of(document: &'a Value) -> Schemas<'a> {
-        Schemas(&document["components"]["schemas"])
+    pub(super) fn of(document: &'a Value, is_built_in: bool) -> Schemas<'a> {
+        Schemas { all: &document["components"]["schemas"], is_built_in }
+    }
+
+    /// What stands in place of a description.
+    fn lacking(&self, usual: &'static str) -> &'static str {
+        if self.is_built_in { "<its description is not in this lab>" } else { usual }
     }
 
     pub(super) fn of_kind(&self, kind: &Value) -> Option<&'a Value> {
@@ -27,14 +36,14 @@ impl<'a> Schemas<'a> {
             let kinds = schema["x-kubernetes-group-version-kind"].as_array();
             kinds.is_some_and(|kinds| kinds.contains(kind))
         };
-        self.0.as_object()?.values().find(is_its)
+        self.all.as_object()?.values().find(is_its)
     }
 
     /// The schema that another one means, and the name by which it does.
     fn resolve(&self, schema: &'a Value) -> (&'a Value, &'a str) {
         let reference = schema["$ref"].as_str().unwrap_or_default();
         let name = reference.rsplit('/').next().unwrap_or_default();
-        (self.0.get(name).unwrap_or(schema), reference)
+        (self.all.get(name).unwrap_or(schema), reference)
     }
 
     /// What is behind a schema that is none of an object: the items of a list, the values of a map, all others.
@@ -82,7 +91,7 @@ impl<'a> Schemas<'a> {
 
     fn whole(&self, schema: &'a Value, asked: &Asked) -> String {
         let description = match self.description(schema) {
-            text if text.is_empty() => "<empty>".into(),
+            text if text.is_empty() => self.lacking("<empty>").into(),
             text => text,
         };
         let mut text = format!("DESCRIPTION:\n{}\n", block(&description, 76, 4));
@@ -154,7 +163,7 @@ impl<'a> Schemas<'a> {
             return text;
         }
         let description = schema["description"].as_str().filter(|text| !text.is_empty());
-        let description = description.unwrap_or("<no description>");
+        let description = description.unwrap_or(self.lacking("<no description>"));
         text.push_str(&block(description, 78usize.saturating_sub(width), width + 2));
         text.push('\n');
         if schema["externalDocs"].is_object() {
@@ -279,7 +288,7 @@ mod tests {
             },
             "required": ["heat"],
         }}}});
-        let schemas = Schemas::of(&document);
+        let schemas = Schemas::of(&document, false);
         let oven = &document["components"]["schemas"]["example.Oven"];
         let ask = |fields: &[&'static str], is_recursive| {
             schemas.explain(oven, &Asked { fields: fields.to_vec(), is_recursive, depth: 0 })

@@ -17,7 +17,7 @@ mod unknown;
 use std::sync::LazyLock;
 
 pub(crate) use typed::base64_error;
-pub use typed::{typed, typed_part};
+pub use typed::{into_typed, typed, typed_part};
 pub use unknown::unknown;
 
 /// A kind of object, as `apiVersion` and `kind` name it.

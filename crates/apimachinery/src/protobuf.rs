@@ -53,7 +53,7 @@ fn encode_as(object: &Value, is_json: bool) -> Result<Vec<u8>, String> {
     if is_definition(kind) {
         return Ok(json::typed_line(definition::stored_kind(), &definition::to_stored(&object)?));
     }
-    let typed = kinds::typed(kind, &object)?;
+    let typed = kinds::into_typed(kind, object)?;
     if is_json || kind.name == "APIService" {
         return Ok(json::typed_line(kind, &typed));
     }
@@ -106,7 +106,7 @@ fn decode_json(bytes: &[u8]) -> Result<Value, String> {
     let kind = kinds::stored_kind(api_version, name);
     match kind.ok_or_else(|| not_registered(api_version, name))? {
         kind if is_definition(kind) => definition::from_stored(&object),
-        kind => kinds::typed(kind, &object),
+        kind => kinds::into_typed(kind, object),
     }
 }
 

@@ -147,16 +147,22 @@ fn kind(object: &Value) -> Option<&'static Kind> {
 
 /// An object without what nobody manages, as a tree of what can be managed.
 fn managed(object: &Value, kind: Option<&'static Kind>) -> Value {
-    let mut object = object.clone();
-    if let Some(fields) = object.as_object_mut() {
-        fields.remove("apiVersion");
-        fields.remove("kind");
-        let meta = fields.entry("metadata").or_insert_with(|| json!({}));
-        if let Some(meta) = meta.as_object_mut() {
-            meta.retain(|name, _| !OF_NOBODY.contains(&name.as_str()));
-        }
+    let mut rest = all_but(object, &["apiVersion", "kind", "metadata"]);
+    if rest.is_object() {
+        rest["metadata"] =
+            object.get("metadata").map_or(json!({}), |meta| all_but(meta, &OF_NOBODY));
     }
-    owners::seen(&object, kind.map(Kind::get))
+    owners::seen(&rest, kind.map(Kind::get))
+}
+
+/// A copy without these fields.
+fn all_but(value: &Value, names: &[&str]) -> Value {
+    let Some(fields) = value.as_object() else { return value.clone() };
+    let mut rest = Map::new();
+    for (name, value) in fields.iter().filter(|(name, _)| !names.contains(&name.as_str())) {
+        rest.insert(name.clone(), value.clone());
+    }
+    rest.into()
 }
 
 /// Who writes, and how.

@@ -26,7 +26,7 @@ pub(crate) enum Form {
 }
 
 /// A value of a key, as an object if it is one.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(crate) struct Stored {
     pub(crate) key: String,
     pub(crate) revision: i64,

@@ -281,6 +281,8 @@ impl dyn Kernel + '_ {
 
     /// Adds a task that belongs to the process which sees the machine so, and stands still with it.
     pub fn spawn(&self, work: impl Future<Output = ()> + 'static) -> TaskId {
+        // What wraps it would hold it twice, and a server's task has tens of kilobytes.
+        let work: LocalFuture<'static, ()> = Box::pin(work);
         match self.own() {
             Some(proc) => self.executor().spawn(proc.thread(work)),
             None => self.executor().spawn(work),

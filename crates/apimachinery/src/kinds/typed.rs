@@ -8,8 +8,13 @@ use super::{Field, Kind, Shape, TABLE, Type, quantity, time};
 
 /// The object as the API server would give it back.
 pub fn typed(kind: &Kind, object: &Value) -> Result<Value, String> {
+    into_typed(kind, object.clone())
+}
+
+/// The same of an object that nobody needs any more, whose parts are moved and not copied.
+pub fn into_typed(kind: &Kind, mut object: Value) -> Result<Value, String> {
     let mut reader = Reader { owner: kind.name, path: Vec::new() };
-    let mut fields = reader.object(kind.get(), object)?;
+    let mut fields = reader.object(kind.get(), &mut object)?;
     fields.insert("apiVersion".into(), kind.api_version.into());
     fields.insert("kind".into(), kind.name.into());
     Ok(Value::Object(fields))
@@ -19,31 +24,32 @@ pub fn typed(kind: &Kind, object: &Value) -> Result<Value, String> {
 pub fn typed_part(name: &str, value: &Value) -> Result<Value, String> {
     let of = TABLE.types.iter().find(|of| of.name == name);
     let of = of.ok_or_else(|| format!("no type {name} is known"))?;
-    Reader { owner: of.name, path: Vec::new() }.object(of, value).map(Value::Object)
+    Reader { owner: of.name, path: Vec::new() }.object(of, &mut value.clone()).map(Value::Object)
 }
 
 struct Reader {
     /// The struct that is being read, and the fields that lead to the value: errors name both.
     owner: &'static str,
-    path: Vec<String>,
+    path: Vec<&'static Field>,
 }
 
 impl Reader {
-    fn object(&mut self, of: &'static Type, value: &Value) -> Result<Map<String, Value>, String> {
-        let given = match value {
-            Value::Object(given) => Some(given),
-            Value::Null => None,
-            other => return Err(self.misfit(other, &format!("v1.{}", of.name))),
-        };
+    fn object(
+        &mut self,
+        of: &'static Type,
+        value: &mut Value,
+    ) -> Result<Map<String, Value>, String> {
+        if !value.is_object() && !value.is_null() {
+            return Err(self.misfit(value, &format!("v1.{}", of.name)));
+        }
         let outer = std::mem::replace(&mut self.owner, of.name);
         let mut fields = Map::new();
         for field in &of.fields {
+            self.path.push(field);
             if let ("", Shape::Struct(inline)) = (field.name, &field.shape) {
-                self.path.push(field.go_name());
                 fields.extend(self.object(inline.get(), value)?);
             } else {
-                self.path.push(field.name.to_string());
-                let given = given.and_then(|given| given.get(field.name)).unwrap_or(&Value::Null);
+                let given = value.get_mut(field.name).map(Value::take).unwrap_or_default();
                 let typed = self.value(&field.shape, given)?;
                 if !is_omitted(field, &typed) {
                     fields.insert(field.name.to_string(), typed);
@@ -55,22 +61,20 @@ impl Reader {
         Ok(fields)
     }
 
-    fn value(&mut self, shape: &Shape, value: &Value) -> Result<Value, String> {
-        Ok(match (shape, value) {
+    fn value(&mut self, shape: &Shape, mut value: Value) -> Result<Value, String> {
+        Ok(match (shape, &mut value) {
             (Shape::Text(_), Value::Null) => "".into(),
-            (Shape::Text(_), Value::String(_)) => value.clone(),
+            (Shape::Text(_), Value::String(_)) => value,
             (Shape::Bool, Value::Null) => false.into(),
-            (Shape::Bool, Value::Bool(_)) => value.clone(),
+            (Shape::Bool, Value::Bool(_)) => value,
             (Shape::Int32(_) | Shape::Int64(_) | Shape::Double, Value::Null) => 0.into(),
-            (Shape::Double, Value::Number(_)) => value.clone(),
+            (Shape::Double, Value::Number(_)) => value,
             (Shape::Int32(_), Value::Number(number))
                 if fits(number, i32::MIN.into(), i32::MAX.into()) =>
             {
-                value.clone()
+                value
             }
-            (Shape::Int64(_), Value::Number(number)) if fits(number, i64::MIN, i64::MAX) => {
-                value.clone()
-            }
+            (Shape::Int64(_), Value::Number(number)) if fits(number, i64::MIN, i64::MAX) => value,
             (Shape::Bytes, Value::String(text)) => {
                 match decode_padded(&text.replace(['\n', '\r'], "")) {
                     Some(bytes) => encode_padded(&bytes).into(),
@@ -90,15 +94,17 @@ impl Reader {
             (Shape::Quantity, Value::Null) => "0".into(),
             (Shape::Quantity, Value::String(text)) => quantity::canonical(text.trim())?.into(),
             (Shape::Quantity, other) => quantity::canonical(&other.to_string())?.into(),
-            (Shape::IntOrString, Value::String(_)) => value.clone(),
+            (Shape::IntOrString, Value::String(_)) => value,
             (Shape::IntOrString, _) => self.value(&Shape::Int32("int32"), value)?,
-            (Shape::Fields | Shape::Raw | Shape::Json, _) => value.clone(),
-            (Shape::Struct(of), _) => Value::Object(self.object(of.get(), value)?),
-            (Shape::Either(of), Value::Object(_)) => Value::Object(self.object(of.get(), value)?),
+            (Shape::Fields | Shape::Raw | Shape::Json, _) => value,
+            (Shape::Struct(of), _) => Value::Object(self.object(of.get(), &mut value)?),
+            (Shape::Either(of), Value::Object(_)) => {
+                Value::Object(self.object(of.get(), &mut value)?)
+            }
             (Shape::Either(_), Value::Array(items)) => Value::Array(
-                items.iter().map(|item| self.value(shape, item)).collect::<Result<_, _>>()?,
+                items.drain(..).map(|item| self.value(shape, item)).collect::<Result<_, _>>()?,
             ),
-            (Shape::Either(_), _) => value.clone(),
+            (Shape::Either(_), _) => value,
             (
                 Shape::Pointer(_) | Shape::List(_) | Shape::Wrapped(_) | Shape::Map(_),
                 Value::Null,
@@ -106,12 +112,13 @@ impl Reader {
             (Shape::Bytes | Shape::Time | Shape::MicroTime, Value::Null) => Value::Null,
             (Shape::Pointer(of), _) => self.value(of, value)?,
             (Shape::List(of) | Shape::Wrapped(of), Value::Array(items)) => Value::Array(
-                items.iter().map(|item| self.value(of, item)).collect::<Result<_, _>>()?,
+                items.drain(..).map(|item| self.value(of, item)).collect::<Result<_, _>>()?,
             ),
             (Shape::Map(of), Value::Object(entries)) => {
-                let entry =
-                    |(name, value): (&String, _)| Ok((name.clone(), self.value(of, value)?));
-                Value::Object(entries.iter().map(entry).collect::<Result<_, String>>()?)
+                for entry in entries.values_mut() {
+                    *entry = self.value(of, entry.take())?;
+                }
+                value
             }
             (shape, other) => return Err(self.misfit(other, &go_type(shape))),
         })
@@ -127,7 +134,11 @@ impl Reader {
             Value::Array(_) => "array".to_string(),
             Value::Object(_) => "object".to_string(),
         };
-        let (owner, path) = (self.owner, self.path.join("."));
+        let name = |field: &&Field| match field.name {
+            "" => field.go_name(),
+            name => name.to_string(),
+        };
+        let (owner, path) = (self.owner, self.path.iter().map(name).collect::<Vec<_>>().join("."));
         format!(
             "json: cannot unmarshal {what} into Go struct field {owner}.{path} of type {wanted}"
         )

@@ -1,5 +1,7 @@
 //! Fields that a type does not have: strict decoding, which kubectl asks for unless told otherwise.
 
+use std::fmt;
+
 use serde_json::{Map, Value};
 
 use super::{Kind, Shape, Type};
@@ -8,48 +10,58 @@ use super::{Kind, Shape, Type};
 pub fn unknown(kind: &Kind, object: &Value) -> Vec<String> {
     let mut found = Vec::new();
     if let Value::Object(fields) = object {
-        let is_meta = |name: &str| name == "apiVersion" || name == "kind";
-        struct_fields(kind.get(), fields, "", &is_meta, &mut found);
+        struct_fields(kind.get(), fields, &Path::Top, &mut found);
     }
     found
 }
 
-fn struct_fields(
-    of: &Type,
-    fields: &Map<String, Value>,
-    path: &str,
-    is_known: &dyn Fn(&str) -> bool,
-    found: &mut Vec<String>,
-) {
-    for (name, value) in fields {
-        let path = if path.is_empty() { name.clone() } else { format!("{path}.{name}") };
-        match of.field(name) {
-            Some(field) => walk(&field.shape, value, &path, found),
-            None if is_known(name) => {}
-            None => found.push(path),
+/// The way to a value, which becomes a text only for the few that are told.
+enum Path<'p> {
+    Top,
+    Name(&'p Path<'p>, &'p str),
+    Item(&'p Path<'p>, usize),
+}
+
+impl fmt::Display for Path<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Path::Top => Ok(()),
+            Path::Name(Path::Top, name) => f.write_str(name),
+            Path::Name(above, name) => write!(f, "{above}.{name}"),
+            Path::Item(above, at) => write!(f, "{above}[{at}]"),
         }
     }
 }
 
-fn walk(shape: &Shape, value: &Value, path: &str, found: &mut Vec<String>) {
+fn struct_fields(of: &Type, fields: &Map<String, Value>, above: &Path, found: &mut Vec<String>) {
+    for (name, value) in fields {
+        match (of.field(name), Path::Name(above, name)) {
+            (Some(field), path) => walk(&field.shape, value, &path, found),
+            (None, Path::Name(Path::Top, "apiVersion" | "kind")) => {}
+            (None, path) => found.push(path.to_string()),
+        }
+    }
+}
+
+fn walk(shape: &Shape, value: &Value, path: &Path, found: &mut Vec<String>) {
     match (shape, value) {
         (Shape::Struct(of) | Shape::Either(of), Value::Object(fields)) => {
-            struct_fields(of.get(), fields, path, &|_| false, found);
+            struct_fields(of.get(), fields, path, found);
         }
         (Shape::Pointer(of), value) => walk(of, value, path, found),
         (Shape::List(of) | Shape::Wrapped(of), Value::Array(items)) => {
             for (at, item) in items.iter().enumerate() {
-                walk(of, item, &format!("{path}[{at}]"), found);
+                walk(of, item, &Path::Item(path, at), found);
             }
         }
         (Shape::Either(_), Value::Array(items)) => {
             for (at, item) in items.iter().enumerate() {
-                walk(shape, item, &format!("{path}[{at}]"), found);
+                walk(shape, item, &Path::Item(path, at), found);
             }
         }
         (Shape::Map(of), Value::Object(entries)) => {
             for (name, value) in entries {
-                walk(of, value, &format!("{path}.{name}"), found);
+                walk(of, value, &Path::Name(path, name), found);
             }
         }
         _ => {}

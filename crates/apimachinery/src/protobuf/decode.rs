@@ -42,7 +42,7 @@ pub(super) fn object(mut body: &[u8]) -> Result<Value, String> {
     // A definition is never written this way, and its schema could nest without end.
     let kind = kinds::stored_kind(&api_version, &name).filter(|kind| !is_definition(kind));
     let kind = kind.ok_or_else(|| not_registered(&api_version, &name))?;
-    kinds::typed(kind, &Value::Object(message(kind.get(), raw)?))
+    kinds::into_typed(kind, Value::Object(message(kind.get(), raw)?))
 }
 
 /// Only the fields that are there; the type adds the others.

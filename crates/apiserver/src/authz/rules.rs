@@ -7,6 +7,7 @@ use std::rc::Rc;
 use apimachinery::Value;
 
 use super::{ALL, User, What, Wish};
+use crate::registry::Resource;
 use crate::serve::Server;
 use crate::storage::Stored;
 
@@ -47,28 +48,33 @@ pub(super) fn allows(rule: &Value, wish: &Wish) -> bool {
     }
 }
 
-/// All objects of a kind of RBAC's, as the cache has them: each request looks at hundreds.
+/// The objects of a kind of RBAC's, as the cache has them; none on a server without that kind.
 #[derive(Default)]
-struct Objects(Vec<Rc<Stored>>);
+struct Objects(Option<Rc<Resource>>);
 
 impl Objects {
-    async fn all(server: &Rc<Server>, plural: &str) -> Objects {
-        let Some(resource) = server.registry.get(GROUP, "v1", plural) else {
-            return Objects::default();
-        };
-        server.follow(&resource);
-        resource.cache.ready().await;
-        Objects(resource.cache.objects())
+    async fn of(server: &Rc<Server>, plural: &str) -> Objects {
+        let resource = server.registry.get(GROUP, "v1", plural);
+        if let Some(resource) = &resource {
+            server.follow(resource);
+            resource.cache.ready().await;
+        }
+        Objects(resource)
     }
 
-    fn iter(&self) -> impl Iterator<Item = &Value> {
-        self.0.iter().filter_map(|stored| stored.object.as_ref().ok())
+    fn all(&self) -> Vec<Rc<Stored>> {
+        self.0.as_ref().map(|resource| resource.cache.objects()).unwrap_or_default()
+    }
+
+    /// By `NAME` or `NAMESPACE/NAME`.
+    fn get(&self, server: &Server, name: &str) -> Option<Rc<Stored>> {
+        let resource = self.0.as_ref()?;
+        resource.cache.get(&format!("{}{}/{name}", server.prefix, resource.dir))
     }
 }
 
-fn is_named(object: &Value, namespace: Option<&str>, name: &Value) -> bool {
-    let meta = &object["metadata"];
-    meta["name"] == *name && namespace.is_none_or(|namespace| meta["namespace"] == namespace)
+fn readable(stored: &Rc<Stored>) -> Option<&Value> {
+    stored.object.as_ref().ok()
 }
 
 /// How a subject is told, if it means the user.
@@ -80,7 +86,8 @@ fn meant(subject: &Value, namespace: &str, user: &User) -> Option<String> {
         "ServiceAccount" => {
             let own = text(&subject["namespace"]);
             let namespace = if own.is_empty() { namespace } else { own };
-            let is_own = user.name == format!("system:serviceaccount:{namespace}:{name}");
+            let account = user.name.strip_prefix("system:serviceaccount:");
+            let is_own = account.and_then(|it| it.split_once(':')) == Some((namespace, name));
             is_own.then(|| format!("ServiceAccount \"{name}/{namespace}\""))
         }
         _ => None,
@@ -93,26 +100,28 @@ pub(super) async fn decide(
     user: &User,
     wish: &Wish,
 ) -> Result<String, String> {
-    let cluster_roles = Objects::all(server, "clusterroles").await;
-    let everywhere = Objects::all(server, "clusterrolebindings").await;
+    let cluster_roles = Objects::of(server, "clusterroles").await;
+    let everywhere = Objects::of(server, "clusterrolebindings").await;
     let (mut roles, mut own) = (Objects::default(), Objects::default());
     if wish.namespace().is_some() {
-        roles = Objects::all(server, "roles").await;
-        own = Objects::all(server, "rolebindings").await;
+        roles = Objects::of(server, "roles").await;
+        own = Objects::of(server, "rolebindings").await;
     }
     let inside = wish.namespace().unwrap_or_default();
-    let own = own.iter().filter(|binding| binding["metadata"]["namespace"] == inside);
-    let bindings = everywhere.iter().map(|it| ("", it)).chain(own.map(|it| (inside, it)));
+    let (everywhere, own) = (everywhere.all(), own.all());
+    let own = own.iter().filter_map(readable).filter(|it| it["metadata"]["namespace"] == inside);
+    let everywhere = everywhere.iter().filter_map(readable);
+    let bindings = everywhere.map(|it| ("", it)).chain(own.map(|it| (inside, it)));
     let mut errors = Vec::new();
     for (namespace, binding) in bindings {
         let mut subjects = items(&binding["subjects"]);
         let Some(subject) = subjects.find_map(|it| meant(it, namespace, user)) else { continue };
         let (kind, name) = (text(&binding["roleRef"]["kind"]), &binding["roleRef"]["name"]);
         let role = match kind {
-            "Role" => roles.iter().find(|role| is_named(role, Some(namespace), name)),
-            _ => cluster_roles.iter().find(|role| is_named(role, None, name)),
+            "Role" => roles.get(server, &format!("{namespace}/{}", text(name))),
+            _ => cluster_roles.get(server, text(name)),
         };
-        let Some(role) = role else {
+        let Some(role) = role.as_ref().and_then(readable) else {
             errors.push(format!("{}s.{GROUP} {name} not found", kind.to_lowercase()));
             continue;
         };

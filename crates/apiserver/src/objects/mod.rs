@@ -110,7 +110,7 @@ impl Place<'_> {
         change: impl Fn(&Value) -> Outcome<Next>,
     ) -> Outcome<Value> {
         let (server, key) = (self.server, self.key());
-        let mut known = self.resource.cache.get(&key).map(|stored| (*stored).clone());
+        let mut known = self.resource.cache.get(&key);
         // What the cache says may be old.
         let mut is_sure = false;
         for _ in 0..ROUNDS_MAX {
@@ -118,7 +118,7 @@ impl Place<'_> {
                 Some(stored) => stored,
                 None => {
                     is_sure = true;
-                    self.stored().await?
+                    Rc::new(self.stored().await?)
                 }
             };
             let made = self.object(&stored).and_then(|before| Ok((change(&before)?, before)));
@@ -157,8 +157,9 @@ impl Place<'_> {
                 }
                 (Written::Changed(there), _) => {
                     is_sure = true;
-                    known =
-                        there.map(|kv| Stored::of(server.etcd.vault(), &kv, self.resource.form));
+                    known = there.map(|kv| {
+                        Rc::new(Stored::of(server.etcd.vault(), &kv, self.resource.form))
+                    });
                     if known.is_none() {
                         return Err(self.resource.named.not_found(self.name));
                     }

@@ -1,7 +1,7 @@
 //! Bodies: what they may hold, and what is wrong with them.
 
 use apimachinery::Value;
-use apimachinery::kinds::{typed, unknown};
+use apimachinery::kinds::{into_typed, unknown};
 
 use crate::answer::{Outcome, bad_request};
 use crate::request::Request;
@@ -69,7 +69,7 @@ impl Place<'_> {
             return Ok(schema::prune(object, &self.resource.schema));
         };
         let unknown = unknown(kind, object);
-        *object = typed(kind, object).map_err(|why| {
+        *object = into_typed(kind, object.take()).map_err(|why| {
             let name = &self.resource.named.kind;
             let version = &self.resource.version;
             bad_request(format!(

@@ -39,7 +39,7 @@ impl Place<'_> {
                 "Precondition failed: UID in precondition: {wanted}, UID in object meta: {uid}"
             )));
         }
-        let old_meta = before["metadata"].clone();
+        let old_meta = &before["metadata"];
         let fields = meta::of(&mut new);
         for kept in [
             "creationTimestamp",
@@ -77,9 +77,9 @@ impl Place<'_> {
     pub(super) fn keep_halves(&self, before: &Value, new: &mut Value) {
         if self.subresource == "status" {
             let mut kept = before.clone();
-            kept["status"] = new["status"].clone();
+            kept["status"] = new["status"].take();
             if !new["metadata"]["managedFields"].is_null() {
-                kept["metadata"]["managedFields"] = new["metadata"]["managedFields"].clone();
+                kept["metadata"]["managedFields"] = new["metadata"]["managedFields"].take();
             }
             if kept["status"].is_null()
                 && let Some(fields) = kept.as_object_mut()
@@ -97,14 +97,13 @@ impl Place<'_> {
                 None => fields.remove("status"),
             };
         }
-        let rest = |object: &Value| {
-            let mut object = object.clone();
-            if let Some(fields) = object.as_object_mut() {
-                fields.remove("metadata");
-            }
-            object
+        let differs = |one: &Value, other: &Value| {
+            let mut fields = one.as_object().into_iter().flatten();
+            fields.any(|(name, value)| name != "metadata" && other.get(name) != Some(value))
         };
-        if rest(before) != rest(new) && !before["metadata"]["generation"].is_null() {
+        if !before["metadata"]["generation"].is_null()
+            && (differs(before, new) || differs(new, before))
+        {
             let generation = before["metadata"]["generation"].as_i64().unwrap_or(0);
             meta::of(new).insert("generation".into(), (generation + 1).into());
         }

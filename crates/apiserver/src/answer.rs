@@ -134,6 +134,11 @@ pub(crate) fn bad_request(message: impl Into<String>) -> Status {
     Status::new(400, "BadRequest", message)
 }
 
+/// A body is not what its type wants.
+pub(crate) fn unfit(kind: &str, version: &str, why: &str) -> Status {
+    bad_request(format!("{kind} in version \"{version}\" cannot be handled as a {kind}: {why}"))
+}
+
 pub(crate) fn internal(why: impl std::fmt::Display) -> Status {
     let details = Some(json!({ "causes": [{ "message": why.to_string() }] }));
     let message = format!("Internal error occurred: {why}");

@@ -1,11 +1,12 @@
 //! What a request asks for: its path as `RequestInfo` reads it, and its query.
 
 use apimachinery::Value;
+use apimachinery::kinds::typed_part;
 use golang::number::parse_uint;
 use golang::url::unescaped;
 use proto::http::{self, header};
 
-use crate::answer::{Outcome, bad_request};
+use crate::answer::{Outcome, bad_request, unfit};
 use crate::authz::User;
 
 /// A request, taken apart.
@@ -98,6 +99,13 @@ impl Request {
                 Ok(_) => error.to_string(),
             })
         })
+    }
+
+    /// The same where it is no object to be stored, but must fit one of Kubernetes' types all the same.
+    pub(crate) fn json_as(&self, kind: &str) -> Outcome<Value> {
+        let body = self.json()?;
+        typed_part(kind, &body).map_err(|why| unfit(kind, "v1", &why))?;
+        Ok(body)
     }
 
     /// Nothing is kept of what it would do.

@@ -47,7 +47,8 @@ fn who(server: &Rc<Server>, user: &User) -> Value {
 }
 
 async fn access(server: &Rc<Server>, request: &Request, of_self: bool) -> Outcome<Value> {
-    let mut review = request.json()?;
+    let kind = if of_self { "SelfSubjectAccessReview" } else { "SubjectAccessReview" };
+    let mut review = request.json_as(kind)?;
     let spec = &review["spec"];
     let text = |value: &Value, name: &str| value[name].as_str().unwrap_or_default().to_string();
     let some = |text: String| Some(text).filter(|text| !text.is_empty());
@@ -84,7 +85,7 @@ async fn access(server: &Rc<Server>, request: &Request, of_self: bool) -> Outcom
         Err(why) => json!({ "allowed": false, "reason": why }),
     };
     review["apiVersion"] = "authorization.k8s.io/v1".into();
-    review["kind"] = if of_self { "SelfSubjectAccessReview" } else { "SubjectAccessReview" }.into();
+    review["kind"] = kind.into();
     review["status"] = status;
     Ok(review)
 }

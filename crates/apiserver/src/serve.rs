@@ -266,7 +266,7 @@ async fn of_resource(
             (201, object, warnings)
         }
         ("POST", Some(name)) if subresource == "binding" => {
-            (201, place(name).bind(request, &request.json()?).await?, Vec::new())
+            (201, place(name).bind(request, &request.json_as("Binding")?).await?, Vec::new())
         }
         ("POST", Some(name)) if subresource == "eviction" => {
             (201, place(name).evict(request).await?, Vec::new())
@@ -275,7 +275,7 @@ async fn of_resource(
             (201, tokens::issue(&place(name), request).await?, Vec::new())
         }
         ("PUT", Some(name)) if subresource == "finalize" => {
-            (200, place(name).finalize(request, &request.json()?).await?, Vec::new())
+            (200, place(name).finalize(request, &request.json_as("Namespace")?).await?, Vec::new())
         }
         ("PUT", Some(name)) => {
             let (object, warnings) = place(name).replace(request, request.json()?).await?;

@@ -20,6 +20,7 @@ use crate::serve::Server;
 
 const HOUR_S: u64 = 3_600;
 const SHORTEST_S: u64 = 600;
+const LONGEST_S: u64 = 1 << 32;
 
 /// What signs them.
 pub(crate) struct Signer {
@@ -41,12 +42,15 @@ impl Signer {
 
 /// Gives a token to an account.
 pub(crate) async fn issue(place: &Place<'_>, request: &Request) -> Outcome<Value> {
-    let mut wish = request.json()?;
+    let mut wish = request.json_as("TokenRequest")?;
     let account = place.get().await?;
     let server = place.server;
     let seconds = wish["spec"]["expirationSeconds"].as_u64().unwrap_or(HOUR_S);
-    if seconds < SHORTEST_S {
-        let why = "may not specify a duration less than 10 minutes";
+    if !(SHORTEST_S..=LONGEST_S).contains(&seconds) {
+        let why = match seconds < SHORTEST_S {
+            true => "may not specify a duration less than 10 minutes",
+            false => "may not specify a duration larger than 2^32 seconds",
+        };
         let cause = Cause::invalid("spec.expirationSeconds", &seconds.to_string(), why);
         return Err(place.resource.named.invalid(place.name, &[cause]));
     }

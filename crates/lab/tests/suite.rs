@@ -1,6 +1,7 @@
 //! The tests of `lab` in one program: each file is a module.
 
 mod api_server;
+mod bodies;
 mod cheat_sheet;
 mod completion;
 mod control_planes;

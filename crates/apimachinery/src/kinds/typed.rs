@@ -20,7 +20,7 @@ pub fn into_typed(kind: &Kind, mut object: Value) -> Result<Value, String> {
     Ok(Value::Object(fields))
 }
 
-/// The same for a struct that is no kind, by Go's name for it.
+/// The same for any struct, by Go's name for it; it is not told its version and kind.
 pub fn typed_part(name: &str, value: &Value) -> Result<Value, String> {
     let of = TABLE.types.iter().find(|of| of.name == name);
     let of = of.ok_or_else(|| format!("no type {name} is known"))?;

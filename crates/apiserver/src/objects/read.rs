@@ -3,7 +3,7 @@
 use apimachinery::Value;
 use apimachinery::kinds::{into_typed, unknown};
 
-use crate::answer::{Outcome, bad_request};
+use crate::answer::{Outcome, bad_request, unfit};
 use crate::request::Request;
 use crate::schema;
 use crate::storage::Form;
@@ -47,11 +47,8 @@ impl Place<'_> {
         let texts: Vec<String> =
             unknown.iter().map(|field| format!("unknown field \"{field}\"")).collect();
         if request.query("fieldValidation") == Some("Strict") && !texts.is_empty() {
-            return Err(bad_request(format!(
-                "{kind} in version \"{}\" cannot be handled as a {kind}: strict decoding error: {}",
-                self.resource.version,
-                texts.join(", ")
-            )));
+            let why = format!("strict decoding error: {}", texts.join(", "));
+            return Err(unfit(kind, &self.resource.version, &why));
         }
         let is_told = request.query("fieldValidation") != Some("Ignore");
         schema::fill(&mut object, &self.resource.schema);
@@ -69,13 +66,8 @@ impl Place<'_> {
             return Ok(schema::prune(object, &self.resource.schema));
         };
         let unknown = unknown(kind, object);
-        *object = into_typed(kind, object.take()).map_err(|why| {
-            let name = &self.resource.named.kind;
-            let version = &self.resource.version;
-            bad_request(format!(
-                "{name} in version \"{version}\" cannot be handled as a {name}: {why}"
-            ))
-        })?;
+        *object = into_typed(kind, object.take())
+            .map_err(|why| unfit(kind.name, &self.resource.version, &why))?;
         Ok(unknown)
     }
 

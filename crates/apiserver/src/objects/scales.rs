@@ -1,9 +1,10 @@
 //! `Scale`: the number of replicas of whatever has one.
 
 use apimachinery::Value;
+use apimachinery::kinds::typed_part;
 use serde_json::json;
 
-use crate::answer::Outcome;
+use crate::answer::{Outcome, unfit};
 use crate::meta;
 use crate::request::Request;
 use crate::table::{at, put_at};
@@ -43,12 +44,17 @@ impl Place<'_> {
         let object = self.change(request.is_dry(), |before| {
             let mut scale = self.scale(before)?;
             edit(&mut scale)?;
+            typed_part("Scale", &scale).map_err(|why| unfit("Scale", "v1", &why))?;
             let revision = meta::text(&scale, "resourceVersion");
             if !revision.is_empty() && revision != meta::text(before, "resourceVersion") {
                 return Err(self.resource.named.modified(self.name));
             }
             let mut object = before.clone();
-            put_at(&mut object, &paths.wanted, scale["spec"]["replicas"].clone());
+            put_at(
+                &mut object,
+                &paths.wanted,
+                scale["spec"]["replicas"].as_i64().unwrap_or(0).into(),
+            );
             self.merged(request, before, object)
         });
         self.scale(&object.await?)

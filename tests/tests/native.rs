@@ -1,8 +1,15 @@
 //! What runs without a browser, in one program: each file is a module.
 
 mod conformance;
+#[path = "../promises/6282570/program.rs"]
+mod program_6282570;
 mod real_etcd;
 mod real_files;
 mod simulation;
 mod v2_expectations;
 mod v3_expectations;
+
+#[test]
+fn a_rust_program_written_against_6282570_still_compiles_and_runs() {
+    program_6282570::main();
+}

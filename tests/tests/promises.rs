@@ -80,6 +80,10 @@ fn what_a_browser_has_kept_is_there_again() {
         for switch in ["switch-completion", "switch-teacher"] {
             assert_eq!(lab.count(&format!("[data-testid={switch}]:checked")), 0, "{switch}");
         }
+        let settings = kept(&lab, "etcd-lab.settings");
+        for word in storage["etcd-lab.settings"].as_str().expect("a text").split(' ') {
+            assert!(settings.split(' ').any(|other| other == word), "{word} is lost: {settings}");
+        }
         lab.click("[data-testid=console-input]");
         lab.type_keys(Key::Up);
         let line = "return document.querySelector('[data-testid=console-input]').value";

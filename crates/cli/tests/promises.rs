@@ -61,3 +61,17 @@ fn a_teachers_own_lesson_holds() {
         assert!(text.contains(" right and "), "no lesson was run: {text}");
     }
 }
+
+#[test]
+fn a_script_in_a_scene_file_prints_the_same_output() {
+    let with_scene: Vec<PathBuf> =
+        versions().into_iter().filter(|version| version.join("scene.sh").is_file()).collect();
+    assert!(!with_scene.is_empty());
+    for version in with_scene {
+        let scene = version.join("lessons/scenes/one-down.toml");
+        let script = fs::File::open(version.join("scene.sh")).unwrap();
+        let output = etcd_lab(&["sh", "--scene", scene.to_str().unwrap()], script.into());
+        let wanted = fs::read_to_string(version.join("scene.out")).unwrap();
+        assert_eq!(String::from_utf8_lossy(&output.stdout), wanted, "{}", version.display());
+    }
+}

@@ -1,6 +1,6 @@
 //! Lessons in the browser, by typing: every third is worked through as a learner does, with its own
 //! solution; `cargo xtask soak page` does all of them. That a step cannot be passed by accident or in a
-//! wrong way is proven natively (`crates/cli/tests/lessons.rs`).
+//! wrong way is proven natively (`crates/native/cli/tests/lessons.rs`).
 
 use std::path::Path;
 use std::time::Duration;

@@ -17,9 +17,9 @@ use etcd_lab_tests::browser::Lab;
 use etcd_lab_tests::part::one_of;
 use etcd_lab_tests::person::{Block, blocks};
 use etcd_lab_tests::recordings::{list, recordings};
+use host::transcript::{self, Case};
 use lab::{CasePlan, SessionOptions, known_difference};
 use serde_json::json;
-use shell::transcript::{self, Case};
 
 /// What runs: a case of so many in each folder.
 const ONE_OF: usize = 12;

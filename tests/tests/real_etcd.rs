@@ -19,7 +19,6 @@ use answer::{Answer, Seen, differ, told};
 use bytes::Bytes;
 use model::Model;
 use ours::Ours;
-use peer::{Connection, RealCluster, Receiver, Sender, find_etcd};
 use prost::Message;
 use proto::etcdserverpb::watch_create_request::FilterType;
 use proto::etcdserverpb::watch_request::RequestUnion;
@@ -29,6 +28,7 @@ use proto::etcdserverpb::{
     WatchResponse,
 };
 use proto::{Metadata, Profile, Status, method};
+use real_etcd::{Connection, RealCluster, Receiver, Sender, find_etcd};
 use sequence::{Sequence, Step};
 
 /// Seeds of one test run, and requests of each.

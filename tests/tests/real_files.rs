@@ -16,8 +16,8 @@ use contents::{churn, contents, deeds, size};
 use etcdctl::Files as _;
 use etcdctl::memory::Memory;
 use member::MemberConfig;
-use peer::{Connection, Files, RealMember, Solo, find_etcd, scratch_dir};
 use proto::{Metadata, Profile, Status};
+use real_etcd::{Connection, Files, RealMember, Solo, find_etcd, scratch_dir};
 use tokio::runtime::Runtime;
 
 /// Whoever takes requests: ours or the real one.

@@ -8,8 +8,8 @@ use crate::language::fill;
 use crate::params::{self, Params};
 use crate::state::{Dialog, Event, State};
 use crate::swap::Before;
+use draw::texts;
 use frame::{Opening, Scene, Spot};
-use scene::texts;
 use std::rc::Rc;
 
 impl Lab {

@@ -58,7 +58,7 @@ mod tests {
 
     #[test]
     fn only_what_is_new_gives_another_one() {
-        let first = Rc::new(scene::placeholder(3));
+        let first = Rc::new(draw::placeholder(3));
         let mut facts = Rc::clone(&first);
         let mut later = (*first).clone();
         (later.time_us, later.events) = (later.time_us + 1, later.events + 1);

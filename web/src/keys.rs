@@ -4,9 +4,9 @@
 use crate::lab::Lab;
 use crate::panes::Pane;
 use crate::state::{Dialog, Event, State};
+use draw::texts;
 use frame::{Action, Kind, Status, StepWhat};
 use gloo::events::{EventListener, EventListenerOptions};
-use scene::texts;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, HtmlTextAreaElement, KeyboardEvent};

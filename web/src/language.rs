@@ -12,7 +12,7 @@ use crate::fetch::fetch;
 use crate::lab::Lab;
 use crate::settings;
 use crate::state::Event;
-use scene::Language;
+use draw::Language;
 use std::cell::Cell;
 use std::fmt::Display;
 use std::rc::Rc;

@@ -2,11 +2,11 @@
 //! place of the first five `?scene=NAME`, `?lesson=ID` or `?drill=ID`.
 
 use crate::language::{LANGUAGES, fill};
+use draw::texts;
 use frame::{MEMBERS_MAX, PROFILES, Scene, SessionOptions};
-use scene::texts;
 use std::rc::Rc;
 
-/// The language of a test: see `scene::pseudo`. Nobody chooses it.
+/// The language of a test: see `draw::pseudo`. Nobody chooses it.
 const PSEUDO: &str = "en-XA";
 
 /// What the address asks for, and what in it was not understood.
@@ -78,7 +78,7 @@ pub(crate) fn parse(search: &str) -> Params {
 fn take(params: &mut Params, name: &str, value: &str) -> Result<(), String> {
     let options = &mut params.options;
     // The value is repeated in the message, so a long one is cut.
-    let shown = scene::words::clip(value, 24);
+    let shown = draw::words::clip(value, 24);
     let not_known = |all: &[&str], used: &str| {
         fill("{0}={1} is not known ({2}); using {3}.", &[&name, &shown, &all.join(", "), &used])
     };

@@ -14,8 +14,8 @@ use crate::params::Params;
 use crate::settings::Settings;
 use crate::tape::Tape;
 use crate::telling::{Telling, TellingEvent};
+use draw::texts;
 use frame::{After, Completion, Frame, FromLab, LookRange, Measurement, PROFILE_OF_TODAY, Speed};
-use scene::texts;
 use std::rc::Rc;
 
 /// Everything that components read. Cloning is cheap: the parts are shared.
@@ -169,7 +169,7 @@ impl State {
         let mut frame = Frame {
             seed: params.options.seed,
             profile: params.options.profile.clone(),
-            ..scene::placeholder(params.options.members)
+            ..draw::placeholder(params.options.members)
         };
         // Where a scene's script is entered before anybody has answered.
         if let (Some(host), Some(machine)) =
@@ -440,7 +440,7 @@ impl State {
 
     fn take(&mut self, frame: Frame) {
         let news = if self.started {
-            scene::words::news(&self.frame, &frame, &present())
+            draw::words::news(&self.frame, &frame, &present())
         } else {
             vec![fill("The cluster runs.", &[])]
         };

@@ -40,9 +40,9 @@ impl Tape {
     }
 
     fn take_span(&mut self, frame: &Frame) -> bool {
-        let clusters = scene::clusters(frame);
+        let clusters = draw::clusters(frame);
         let first = clusters.first();
-        let leader = first.and_then(scene::Cluster::leader);
+        let leader = first.and_then(draw::Cluster::leader);
         let members = first.map(|cluster| cluster.members.as_slice()).unwrap_or_default();
         let term = members.iter().map(|m| m.term).max().unwrap_or(0);
         let (term, name) = match leader {

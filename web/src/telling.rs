@@ -5,11 +5,11 @@
 
 use crate::lab::Lab;
 use crate::state::{Event, State};
+use draw::Story;
 use frame::{After, Flight, Frame, Micros, Speed};
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use js_sys::Date;
-use scene::Story;
 use std::rc::Rc;
 
 /// How much longer it takes when it is told again.
@@ -170,8 +170,8 @@ pub(crate) fn install(lab: &Rc<Lab>) {
 
 /// Who leads a majority of the first cluster, and in which term.
 fn leader(frame: &Frame) -> Option<(String, u64)> {
-    let clusters = scene::clusters(frame);
-    let leader = clusters.first().and_then(scene::Cluster::leading);
+    let clusters = draw::clusters(frame);
+    let leader = clusters.first().and_then(draw::Cluster::leading);
     leader.map(|leader| (leader.name.clone(), leader.term))
 }
 

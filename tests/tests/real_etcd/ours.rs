@@ -1,10 +1,10 @@
 //! One member of ours, alone, with pauses between requests and one watch.
 
 use bytes::Bytes;
-use peer::{Files, Solo};
 use prost::Message;
 use proto::etcdserverpb::{WatchCreateRequest, WatchResponse};
 use proto::{Metadata, Profile, Status, method};
+use real_etcd::{Files, Solo};
 
 use super::{Server, creating};
 

@@ -3,7 +3,7 @@
 use super::LabHandle;
 use crate::language::{fill, say};
 use crate::state::Event;
-use scene::texts;
+use draw::texts;
 use std::rc::Rc;
 use yew::prelude::*;
 

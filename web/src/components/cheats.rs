@@ -5,7 +5,7 @@ use super::{LabHandle, words};
 use crate::cheats::{Cell, Cheats, Row, TOOLS, line};
 use crate::language::{fill, say};
 use crate::state::Event;
-use scene::plural;
+use draw::plural;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, HtmlInputElement};

@@ -2,8 +2,8 @@
 
 use crate::completion::Tab;
 use crate::language::{fill, say};
+use draw::texts;
 use frame::Candidate;
-use scene::texts;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 

@@ -5,8 +5,8 @@ use super::goals::{self, does, with_code};
 use crate::drill::{Drilling, Phase, today};
 use crate::lab::Lab;
 use crate::language::{fill, say};
+use draw::texts;
 use frame::Drill;
-use scene::texts;
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -3,7 +3,7 @@
 use super::LabHandle;
 use crate::language::{fill, say};
 use crate::state::Editing;
-use scene::texts;
+use draw::texts;
 use web_sys::{HtmlDialogElement, HtmlTextAreaElement};
 use yew::prelude::*;
 

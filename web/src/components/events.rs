@@ -60,7 +60,7 @@ fn line(line: &LogLine) -> Html {
     html! {
         <li key={line.seq} class={classes!("event", class)}>
             <span class="event-sign" aria-hidden="true">{ sign }</span>
-            <time>{ scene::words::time(line.time_us) }</time>
+            <time>{ draw::words::time(line.time_us) }</time>
             <b translate="no">{ &line.actor }</b>
             <span class="event-text" lang="en">{ &line.text }</span>
         </li>

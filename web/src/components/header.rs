@@ -3,8 +3,8 @@
 use super::LabHandle;
 use crate::language::{self, LANGUAGES, fill, say};
 use crate::state::{Dialog, Event as Change};
+use draw::plural;
 use frame::Frame;
-use scene::plural;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -22,7 +22,7 @@ pub(crate) struct Props {
 pub(crate) fn Header(props: &Props) -> Html {
     let Props { lab, frame, .. } = props;
     let first = match frame.first_leader_us {
-        Some(at) => fill("first leader after {0}", &[&scene::words::span(at)]),
+        Some(at) => fill("first leader after {0}", &[&draw::words::span(at)]),
         None => fill("no leader yet", &[]),
     };
     let lessons = {

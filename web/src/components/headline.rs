@@ -2,8 +2,8 @@
 
 use super::LabHandle;
 use crate::language::{fill, present};
+use draw::Headline as Said;
 use frame::Frame;
-use scene::Headline as Said;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -25,7 +25,7 @@ pub(crate) fn Headline(props: &Props) -> Html {
             detail: fill("The console shows by which commands", &[]),
             ..Said::default()
         },
-        true => scene::headline(&props.frame, &present()),
+        true => draw::headline(&props.frame, &present()),
         false => Said { text: fill("Starting", &[]), ..Said::default() },
     };
     let class = classes!("headline", said.is_bad.then_some("bad"));

@@ -5,7 +5,7 @@ use super::modal::Modal;
 use super::shapes::shapes;
 use crate::keys::{LINE_KEYS, PICTURE_KEYS, SHORTCUTS};
 use crate::language::{present, say};
-use scene::{Legend, texts};
+use draw::{Legend, texts};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -38,7 +38,7 @@ const SIGNS: [&str; 6] = texts([
 pub(crate) fn Help(props: &Props) -> Html {
     // The legend is drawn once for each language: it does not depend on the session.
     let legend =
-        use_memo(present(), |language| scene::legend(language).iter().map(line).collect::<Html>());
+        use_memo(present(), |language| draw::legend(language).iter().map(line).collect::<Html>());
     let keys = |(key, what): &(&'static str, &'static str)| {
         html! { <div key={*key}><dt><kbd>{ say(key) }</kbd></dt><dd>{ say(what) }</dd></div> }
     };

@@ -7,8 +7,8 @@ use crate::api::per_second;
 use crate::language::{fill, say};
 use crate::measure::Load;
 use crate::state::Measure;
+use draw::texts;
 use frame::{Frame, Measurement, PROFILES_COMPARED};
-use scene::texts;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -162,7 +162,7 @@ fn load(measure: &Measure) -> String {
         Measure::Done(Measurement {
             done, wall_us, in_flight, value_bytes, virtual_us, ..
         }) => {
-            let (wall, time) = (scene::words::span(*wall_us), scene::words::span(*virtual_us));
+            let (wall, time) = (draw::words::span(*wall_us), draw::words::span(*virtual_us));
             fill(
                 "{0} puts of {1} B in {2}, {3} in flight; {4} of virtual time.",
                 &[&grouped(*done), value_bytes, &wall, in_flight, &time],

@@ -4,8 +4,8 @@ use super::LabHandle;
 use super::picture::link_actions;
 use crate::language::{fill, present, say};
 use crate::state::Event;
+use draw::texts;
 use frame::{Frame, MemberView, Role, Status};
-use scene::texts;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -36,7 +36,7 @@ pub(crate) fn Inspector(props: &Props) -> Html {
 }
 
 fn table(props: &Props) -> Html {
-    let several = scene::clusters(&props.frame).len() > 1;
+    let several = draw::clusters(&props.frame).len() > 1;
     let row = |member: &MemberView| {
         let name = &member.name;
         let (role, status) = (say(member.role.as_str()), say(member.status.as_str()));
@@ -120,7 +120,7 @@ fn detail(member: &MemberView, props: &Props) -> Html {
                     { say("All members") }
                 </button>
             </div>
-            <p class="sentence">{ scene::words::member(member, &props.frame, &present()) + "." }</p>
+            <p class="sentence">{ draw::words::member(member, &props.frame, &present()) + "." }</p>
             { links(member, props) }
             { facts(member) }
         </>
@@ -202,6 +202,6 @@ fn bytes(member: &MemberView) -> String {
         0 => fill("all synced", &[]),
         n => fill("{0} B not synced", &[&n]),
     };
-    let size = scene::words::bytes(member.disk_bytes);
+    let size = draw::words::bytes(member.disk_bytes);
     format!("{size}, {synced}")
 }

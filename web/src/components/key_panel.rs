@@ -8,7 +8,7 @@ use crate::keys;
 use crate::keyspace::{KeysEvent, Keyspace, Kind, Row, Seen, Sight};
 use crate::language::{fill, say};
 use crate::state::Event;
-use scene::{plural, texts};
+use draw::{plural, texts};
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, HtmlInputElement};

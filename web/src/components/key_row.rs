@@ -3,7 +3,7 @@
 use super::inspector::facts_list;
 use crate::keyspace::{Keyspace, Kind, Row, line, note, shown, shown_key};
 use crate::language::{fill, say};
-use scene::{plural, texts};
+use draw::{plural, texts};
 use yew::prelude::*;
 use yew::virtual_dom::Key;
 

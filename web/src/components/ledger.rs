@@ -4,10 +4,10 @@ use super::registry::Desk;
 use super::tail::{End, Grows, stay_at_end_of, watch_end};
 use crate::language::{fill, say};
 use crate::registry::Registry;
+use draw::registry::ROOT;
+use draw::registry::ledger::{Writer, sign};
+use draw::texts;
 use frame::kubernetes::{Deed, WriteView};
-use scene::registry::ROOT;
-use scene::registry::ledger::{Writer, sign};
-use scene::texts;
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -7,8 +7,8 @@ use super::prose::{blocks, inlines};
 use crate::lab::Lab;
 use crate::language::{self, fill, say};
 use crate::lesson::{Done, Learning, Phase, Run, text_in};
+use draw::texts;
 use frame::{GoalView, Lesson, LessonStep, Question};
-use scene::texts;
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -5,11 +5,11 @@ use super::registry::Desk;
 use crate::language::{fill, say};
 use crate::registry::{Registry, put_line};
 use crate::state::{Event, HOST};
+use draw::registry::ledger::watchers;
+use draw::words::{bytes, span};
+use draw::{plural, texts};
 use frame::PairView;
 use frame::kubernetes::{Deed, Letter, Piece, WriteView};
-use scene::registry::ledger::watchers;
-use scene::words::{bytes, span};
-use scene::{plural, texts};
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 

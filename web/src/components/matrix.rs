@@ -7,8 +7,8 @@ use super::LabHandle;
 use super::goals::with_code;
 use super::tail::{End, Grows, stay_at_end_of, watch_end};
 use crate::language::{fill, say};
+use draw::{Cluster, texts};
 use frame::{Frame, LogCell, MemberView};
-use scene::{Cluster, texts};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -32,7 +32,7 @@ const LABEL_MAX: usize = 13;
 
 #[component]
 pub(crate) fn Matrix(props: &Props) -> Html {
-    let clusters = scene::clusters(&props.frame);
+    let clusters = draw::clusters(&props.frame);
     let shows_all = use_state(|| false);
     let folded =
         |cluster: &Cluster| if *shows_all { 0 } else { set_up(cluster, &columns(cluster)) };
@@ -190,7 +190,7 @@ fn class(member: &MemberView, cell: Option<&LogCell>, now: u64, known: bool) -> 
     let Some(cell) = cell else { return classes!("gap") };
     classes!(
         "entry",
-        scene::term_class(cell.term, now),
+        draw::term_class(cell.term, now),
         if cell.index <= member.commit { "committed" } else { "pending" },
         (cell.index <= member.applied).then_some("applied"),
         known.then_some("known"),
@@ -236,7 +236,7 @@ mod tests {
             let member =
                 MemberView { name: "m1".into(), cells: cells(labels), ..MemberView::default() };
             let frame = Frame { members: vec![member], ..Frame::default() };
-            let clusters = scene::clusters(&frame);
+            let clusters = draw::clusters(&frame);
             set_up(&clusters[0], &columns(&clusters[0]))
         };
         assert_eq!(fold(&["add m1", "add m2", "empty", "publish m1"]), 0);

@@ -50,8 +50,8 @@ mod verbs;
 use crate::lab::Lab;
 use crate::language::present;
 use crate::state::Event;
+use draw::Language;
 use frame::Action;
-use scene::Language;
 use std::rc::Rc;
 use yew::{Callback, Html, html};
 

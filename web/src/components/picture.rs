@@ -5,8 +5,8 @@ use super::shapes::shapes;
 use crate::keys::focus_console;
 use crate::language::{fill, present, say};
 use crate::state::Event;
+use draw::{Group, Sign, View};
 use frame::{Action, Frame};
-use scene::{Group, Sign, View};
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
@@ -46,12 +46,12 @@ pub(crate) fn Picture(props: &Props) -> Html {
         starting: !props.started,
         language: present(),
     };
-    let scene = scene::draw(&props.frame, &view);
-    let size = format!("0 0 {} {}", scene::num(scene.width), scene::num(scene.height));
+    let scene = draw::draw(&props.frame, &view);
+    let size = format!("0 0 {} {}", draw::num(scene.width), draw::num(scene.height));
     html! {
         <div class="picture" ref={pane} tabindex="-1">
             <svg viewBox={size} role="group" aria-label={say("The cluster")} aria-describedby="twin">
-                <defs key="defs">{ for (0..scene::TERM_PATTERNS).map(stripes) }</defs>
+                <defs key="defs">{ for (0..draw::TERM_PATTERNS).map(stripes) }</defs>
                 { for scene.groups.iter().map(|g| group(g, props)) }
             </svg>
             { twin(props) }
@@ -222,7 +222,7 @@ pub(crate) fn link_actions(frame: &Frame, from: &str, to: &str, one_way: bool) -
 /// The same in words. It is read on request; what changes is announced elsewhere.
 fn twin(props: &Props) -> Html {
     let lines = match props.started {
-        true => scene::words::twin(&props.present, &present()),
+        true => draw::words::twin(&props.present, &present()),
         false => vec![fill("Starting.", &[])],
     };
     html! {

@@ -6,9 +6,9 @@ use super::{ledger, letter};
 use crate::language::{fill, present, say};
 use crate::registry::{Registry, Shared, View};
 use crate::state::Event;
+use draw::registry::map;
+use draw::texts;
 use gloo::timers::callback::Interval;
-use scene::registry::map;
-use scene::texts;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -188,7 +188,7 @@ fn room(state: &Registry) -> Html {
     let about = match state.by_bytes {
         true => fill(
             "{0} in {1} keys. An area is as large as its keys and values are long.",
-            &[&scene::words::bytes(bytes), &keys],
+            &[&draw::words::bytes(bytes), &keys],
         ),
         false => fill("{0} keys. An area is as large as its keys are many.", &[&keys]),
     };

@@ -1,6 +1,6 @@
 //! A scene's shapes as SVG elements. Only attributes and classes: the policy allows no styles.
 
-use scene::{Item, Shape, num};
+use draw::{Item, Shape, num};
 use yew::prelude::*;
 
 /// The shapes of one group.

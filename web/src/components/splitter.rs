@@ -5,7 +5,7 @@ use super::LabHandle;
 use crate::language::say;
 use crate::settings::{Panes, Settings};
 use crate::state::Event;
-use scene::texts;
+use draw::texts;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;

@@ -5,8 +5,8 @@ use super::registry::{Desk, width};
 use super::shapes::shapes;
 use crate::language::{fill, present, say};
 use crate::registry::Registry;
-use scene::registry::Part;
-use scene::registry::callers::{self, why};
+use draw::registry::Part;
+use draw::registry::callers::{self, why};
 use yew::prelude::*;
 
 pub(super) fn draw(state: &Registry, desk: &Desk) -> Html {

@@ -2,8 +2,8 @@
 
 use crate::language::fill;
 use crate::tape::Tape;
+use draw::{num, texts};
 use frame::{LogKind, Micros};
-use scene::{num, texts};
 use yew::prelude::*;
 
 /// The drawing is this wide in its own units, as its view box says; the page stretches it.
@@ -21,7 +21,7 @@ pub(crate) fn tape(tape: &Tape, now: Micros) -> Html {
             ("tape-none".to_string(), fill("no leader", &[]))
         } else {
             let words = fill("term {0}, {1} leads", &[&span.term, &span.leader]);
-            (format!("tape-span {}", scene::term_class(span.term, newest)), words)
+            (format!("tape-span {}", draw::term_class(span.term, newest)), words)
         };
         html! {
             <rect
@@ -32,7 +32,7 @@ pub(crate) fn tape(tape: &Tape, now: Micros) -> Html {
                 width={num((right - left).max(1.0))}
                 height="12"
             >
-                <title>{ fill("{0}, from {1}", &[&words, &scene::words::time(span.from_us)]) }</title>
+                <title>{ fill("{0}, from {1}", &[&words, &draw::words::time(span.from_us)]) }</title>
             </rect>
         }
     };
@@ -45,7 +45,7 @@ pub(crate) fn tape(tape: &Tape, now: Micros) -> Html {
         let at = num(x(mark.at_us));
         html! {
             <path key={format!("m{}", mark.seq)} lang="en" {class} d={format!("M{at} 0V24")}>
-                <title>{ format!("{} {}", scene::words::time(mark.at_us), mark.text) }</title>
+                <title>{ format!("{} {}", draw::words::time(mark.at_us), mark.text) }</title>
             </path>
         }
     };
@@ -72,5 +72,5 @@ fn words(tape: &Tape, now: Micros) -> String {
         true => "Time line up to {0}: {1} leaderships, nobody leads",
         false => "Time line up to {0}: {1} leaderships, {2} leads",
     });
-    fill(text, &[&scene::words::time(now), &leaders, &last])
+    fill(text, &[&draw::words::time(now), &leaders, &last])
 }

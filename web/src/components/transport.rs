@@ -45,7 +45,7 @@ pub(crate) fn Transport(props: &Props) -> Html {
                 { for SPEEDS.into_iter().map(|(name, value)| speed(lab, frame, name, value)) }
             </div>
             <output class="clock" title={rate(frame)}>
-                { scene::words::time(frame.time_us) }
+                { draw::words::time(frame.time_us) }
             </output>
             { tape(&props.tape, frame.time_us) }
         </div>
@@ -82,5 +82,5 @@ fn rate(frame: &Frame) -> String {
     if frame.held {
         return fill("Virtual time, held", &[]);
     }
-    fill("Virtual time; {0} pass in a second", &[&scene::words::span(frame.rate_us)])
+    fill("Virtual time; {0} pass in a second", &[&draw::words::span(frame.rate_us)])
 }

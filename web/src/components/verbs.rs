@@ -7,8 +7,8 @@ use crate::lab::Lab;
 use crate::language::{fill, say};
 use crate::present::Next;
 use crate::state::Event;
+use draw::texts;
 use frame::{Action, Frame, Kind, MemberView, Status};
-use scene::texts;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -67,8 +67,8 @@ pub(crate) fn Verbs(props: &Props) -> Html {
 }
 
 fn of_cluster(props: &Props) -> Html {
-    let clusters = scene::clusters(&props.frame);
-    let leader = clusters.first().and_then(scene::Cluster::leading);
+    let clusters = draw::clusters(&props.frame);
+    let leader = clusters.first().and_then(draw::Cluster::leading);
     let kill =
         leader.map(|leader| Action::Member { kind: Kind::Kill, member: leader.name.clone() });
     let is_whole = clusters.first().is_some_and(|cluster| cluster.sides().len() == 1);
@@ -240,7 +240,7 @@ mod tests {
     #[test]
     fn a_split_leaves_the_leader_with_the_fewer() {
         let command = |count: u32, leader: &str| {
-            let action = split(&scene::placeholder(count), leader);
+            let action = split(&draw::placeholder(count), leader);
             action.map(|action| action.as_command()).unwrap_or_default()
         };
         assert_eq!(command(1, "m1"), "");

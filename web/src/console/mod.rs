@@ -146,7 +146,7 @@ impl Console {
 
     pub(crate) fn hint(&mut self, call: u64, text: &str) {
         if let Some(block) = self.block_mut(call).filter(|b| b.hints.len() < HINTS_MAX) {
-            block.hints.push(scene::words::clip(text.trim(), HINT_MAX));
+            block.hints.push(draw::words::clip(text.trim(), HINT_MAX));
         }
     }
 
@@ -215,7 +215,7 @@ pub(crate) fn spoken(block: &Block) -> String {
     let lines = block.output.line_count();
     let code = block.code.unwrap_or(0);
     match lines {
-        0 => fill("{0}: exit {1}", &[&scene::words::clip(&block.line, 200), &code]),
+        0 => fill("{0}: exit {1}", &[&draw::words::clip(&block.line, 200), &code]),
         1..=8 if code == 0 => block.output.first_lines(8),
         1..=8 => fill("{0} exit {1}", &[&block.output.first_lines(8), &code]),
         _ => {

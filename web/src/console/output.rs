@@ -158,7 +158,7 @@ impl Output {
     pub(crate) fn first_lines(&self, count: usize) -> String {
         let Some(first) = self.pieces.first() else { return String::new() };
         let lines = first.text.lines().take(count);
-        lines.map(|line| format!("{}\n", scene::words::clip(line, 200))).collect()
+        lines.map(|line| format!("{}\n", draw::words::clip(line, 200))).collect()
     }
 
     /// Lines, a last one without a break included.

@@ -2,8 +2,8 @@
 
 use super::Block;
 use crate::language::fill;
+use draw::words::{span, time};
 use frame::Outcome;
-use scene::words::{span, time};
 
 /// One fact of the strip: its class, its words.
 pub(crate) type Fact = (&'static str, String);

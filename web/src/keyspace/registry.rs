@@ -1,7 +1,7 @@
 //! What Kubernetes keeps under which prefix: only those whose name does not say it.
 
-use scene::registry::ROOT;
-use scene::texts;
+use draw::registry::ROOT;
+use draw::texts;
 
 const CUSTOM: &str = texts("custom resources: the group is in the path");
 

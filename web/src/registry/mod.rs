@@ -9,10 +9,10 @@ mod tests;
 
 pub(crate) use put::line as put_line;
 
+use draw::registry::ledger::{is_lease, joined};
+use draw::registry::map::{Share, shares};
 use frame::kubernetes::{KubeAsk, KubeTold, Letter, ServerView, WriteView};
 use frame::{Frame, FromLab, Look, LookRange, PairView, ToLab};
-use scene::registry::ledger::{is_lease, joined};
-use scene::registry::map::{Share, shares};
 use std::rc::Rc;
 
 /// Keys whose sizes are looked at.
@@ -83,7 +83,7 @@ impl Registry {
         let ask = |ask| ToLab::Kubernetes { call, question: frame::encode(&ask) };
         let message = match question {
             Question::Server => ask(KubeAsk::Server),
-            Question::Keys => look(LookRange::prefix(scene::registry::ROOT.as_bytes(), KEYS_MAX)),
+            Question::Keys => look(LookRange::prefix(draw::registry::ROOT.as_bytes(), KEYS_MAX)),
             Question::Value => {
                 let key = self.chosen.as_ref().map(|write| write.key.clone()).unwrap_or_default();
                 look(LookRange { key: key.into(), ..LookRange::default() })

@@ -1,0 +1,27 @@
+//! The data that a member starts from: its parsed flags, the members it knows, and its files.
+//!
+//! Programs that launch members need these types but not the member itself. They have their own
+//! crate so that a change to `member` does not rebuild the shell and Kubernetes. `member`
+//! re-exports all of them.
+
+mod config;
+pub mod defaults;
+mod member_info;
+mod planted;
+
+use bytes::Bytes;
+use serde::{Deserialize, Serialize};
+
+pub use config::{AutoCompaction, Join, MemberConfig, PeerConfig, TlsInfo};
+pub use member_info::MemberInfo;
+pub use planted::PlantedBug;
+
+/// Virtual time in microseconds since the session began.
+pub type Micros = u64;
+
+/// A file of a data directory. Paths are relative to it (`member/wal/...`).
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct DiskFile {
+    pub path: String,
+    pub bytes: Bytes,
+}

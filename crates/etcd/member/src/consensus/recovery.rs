@@ -1,0 +1,251 @@
+//! How a member's log comes back from what its disk holds, or begins on an empty one.
+//!
+//! Mirrors `bootstrap.go` and `restartNode`/`restartAsStandaloneNode` of `etcdserver/raft.go`: a new
+//! member writes one conf change entry per member, in order of id, at term 1 (M2), so that every
+//! member computes the same log; one that joins begins with an empty log; a restarted one trusts its
+//! newest snapshot and its log and nothing else.
+
+use prost::Message as _;
+use raft::eraftpb::{ConfState, Entry, EntryType, HardState, Snapshot};
+
+use super::conf_changes;
+use super::log_files::{Log, UNMARSHAL_FAILED, fatal_text, read_log, snapshot_file};
+use super::log_store::LogStore;
+use super::report::digest;
+use super::wal_file::Wal;
+use crate::DiskFile;
+use crate::conf_change::{Change, Kind};
+use crate::data_dir::{DataDir, Owner};
+use crate::initial::Initial;
+use crate::io::{DiskOp, Trace};
+use crate::limits::NUMBER_MAX;
+use crate::{MemberConfig, MemberInfo, PlantedBug};
+
+/// A member's identity and its log as its start found or made them.
+pub(crate) struct Found {
+    pub(crate) owner: Owner,
+    pub(super) wal: Wal,
+    pub(super) log: LogStore,
+    pub(super) hard_state: HardState,
+    /// Where the log goes on from.
+    snapshot: Option<Snapshot>,
+    /// Paths of the snapshot files, the oldest first.
+    pub(super) snapshots: Vec<String>,
+    /// What the start itself writes.
+    pub(crate) disk_ops: Vec<DiskOp>,
+}
+
+impl Found {
+    /// Starts from what the data directory holds.
+    ///
+    /// # Errors
+    /// The text of etcd's fatal log line.
+    pub(crate) fn read(config: &MemberConfig, dir: &DataDir<'_>) -> Result<Found, String> {
+        if dir.has_log() {
+            return restart(config, dir);
+        }
+        if let Some(join) = &config.join {
+            let owner = Owner { member_id: join.id, cluster_id: join.cluster_id };
+            return Ok(begin(config, owner, &[]));
+        }
+        let initial = Initial::new(config)?;
+        let owner = Owner { member_id: initial.own, cluster_id: initial.cluster_id };
+        Ok(begin(config, owner, &first_entries(&initial)))
+    }
+
+    /// The index of the snapshot that the log goes on from, and what that says beside the backend;
+    /// 0 and nothing for the beginning of all.
+    pub(crate) fn snapshot(&self) -> (u64, &[u8]) {
+        self.snapshot
+            .as_ref()
+            .map_or((0, &[]), |snapshot| (snapshot.get_metadata().index, &snapshot.data))
+    }
+
+    /// Up to here an earlier process knew that entries are committed.
+    pub(crate) fn commit(&self) -> u64 {
+        self.hard_state.commit
+    }
+
+    /// What checkers are told of it.
+    pub(crate) fn started(&self) -> Trace {
+        Trace::Started {
+            cluster_id: self.owner.cluster_id,
+            term: self.hard_state.term,
+            vote: self.hard_state.vote,
+            commit: self.hard_state.commit,
+            first_index: self.log.first(),
+            log: self.log.tail(usize::MAX).iter().map(digest).collect(),
+        }
+    }
+}
+
+/// What the log of each member of a new cluster begins with.
+fn first_entries(initial: &Initial) -> Vec<Entry> {
+    let entry = |(index, member): (u64, &MemberInfo)| Entry {
+        entry_type: EntryType::EntryConfChange,
+        term: 1,
+        index,
+        data: Change::bootstrap(member),
+        ..Entry::default()
+    };
+    (1..).zip(&initial.members).map(entry).collect()
+}
+
+/// A new log that begins with these entries, committed.
+fn begin(config: &MemberConfig, owner: Owner, entries: &[Entry]) -> Found {
+    let commit = entries.len() as u64;
+    let hard_state = HardState { term: commit.min(1), commit, ..HardState::default() };
+    let (wal, create) = Wal::create(owner.encode(), entries, &hard_state, config.wal_segment_bytes);
+    let log =
+        LogStore::recovered(hard_state.clone(), ConfState::default(), (0, 0), entries.to_vec());
+    let (snapshots, disk_ops) = (Vec::new(), vec![create]);
+    Found { owner, wal, log, hard_state, snapshot: None, snapshots, disk_ops }
+}
+
+fn restart(config: &MemberConfig, dir: &DataDir<'_>) -> Result<Found, String> {
+    let Log { found, snapshot } = read_log(dir).map_err(|error| fatal_text(&error))?;
+    let owner = Owner::decode(found.metadata.clone().unwrap_or_default())
+        .ok_or_else(|| UNMARSHAL_FAILED.to_string())?;
+    let mut entries =
+        found.entries.iter().map(raft_entry).collect::<Result<Vec<Entry>, String>>()?;
+    let mut hard_state = HardState {
+        term: found.hard_state.term,
+        vote: found.hard_state.vote,
+        commit: found.hard_state.commit,
+        ..HardState::default()
+    };
+    let place = snapshot.as_ref().map(Snapshot::get_metadata);
+    let start = place.map_or((0, 0), |metadata| (metadata.index, metadata.term));
+    let terms = entries.iter().map(|entry| entry.term);
+    let numbers = [hard_state.term, hard_state.commit, start.0, start.1];
+    if let Some(number) = terms.chain(numbers).find(|number| *number > NUMBER_MAX) {
+        return Err(format!("no term or index is as large as {number}: the log is corrupt"));
+    }
+    // A log that does not say whose it is, such as one of which only a torn first record was left:
+    // raft's own panic, in etcd too.
+    if owner.member_id == 0 {
+        return Err("cannot use none as id".into());
+    }
+    let last = start.0 + entries.len() as u64;
+    if hard_state.commit > last {
+        return Err(format!(
+            "tocommit({}) is out of range [lastIndex({last})]. Was the raft log corrupted, truncated, or lost?",
+            hard_state.commit,
+        ));
+    }
+    let (mut wal, cut) = Wal::reopen(dir, &found, last, config.wal_segment_bytes)
+        .expect("a log that was read has a file");
+    let kept = config.has_planted(PlantedBug::TornTailKept);
+    let mut disk_ops: Vec<DiskOp> = cut.filter(|_| !kept).into_iter().collect();
+    let conf_state = place.map_or_else(ConfState::default, |m| m.get_conf_state().clone());
+    if config.force_new_cluster {
+        let alone =
+            stand_alone(owner.member_id, &conf_state, start.0, &mut entries, &mut hard_state)?;
+        let mut bytes = Vec::new();
+        wal.encode(&alone, Some(&hard_state), &mut bytes);
+        entries.extend(alone);
+        disk_ops.extend(wal.write(bytes, true));
+    }
+    let log = LogStore::recovered(hard_state.clone(), conf_state, start, entries);
+    let snapshots = dir.snapshots().into_iter().map(String::from).collect();
+    Ok(Found { owner, wal, log, hard_state, snapshot, snapshots, disk_ops })
+}
+
+/// `--force-new-cluster`: drops what is not committed, and gives the entries that remove everybody
+/// else, committed by this member's word alone (`restartAsStandaloneNode`).
+fn stand_alone(
+    own: u64,
+    conf_state: &ConfState,
+    offset: u64,
+    entries: &mut Vec<Entry>,
+    hard_state: &mut HardState,
+) -> Result<Vec<Entry>, String> {
+    entries.truncate((hard_state.commit - offset) as usize);
+    let mut ids: Vec<u64> = conf_state.voters.iter().chain(&conf_state.learners).copied().collect();
+    for entry in entries.iter().filter(|e| e.entry_type == EntryType::EntryConfChange) {
+        let change = conf_changes::decode(&entry.data)?;
+        match change.kind {
+            Kind::Add { .. } if !ids.contains(&change.node_id) => ids.push(change.node_id),
+            Kind::Remove => ids.retain(|id| *id != change.node_id),
+            _ => {}
+        }
+    }
+    ids.sort_unstable();
+    // Raft must never be without a voter: itself first.
+    let mut changes: Vec<Change> = Vec::new();
+    if !ids.contains(&own) {
+        let member = MemberInfo {
+            id: own,
+            // etcd's own stand-in: what its peers would call it is no longer known.
+            peer_urls: vec!["http://localhost:2380".into()],
+            ..MemberInfo::default()
+        };
+        changes.push(Change { id: 0, node_id: own, kind: Kind::Add { member, promote: false } });
+    }
+    let removals = ids.iter().filter(|id| **id != own);
+    changes.extend(removals.map(|id| Change { id: 0, node_id: *id, kind: Kind::Remove }));
+    let term = hard_state.term;
+    let added = (hard_state.commit + 1..).zip(&changes).map(|(index, change)| Entry {
+        entry_type: EntryType::EntryConfChange,
+        term,
+        index,
+        data: conf_changes::encode(change),
+        ..Entry::default()
+    });
+    let added: Vec<Entry> = added.collect();
+    hard_state.commit += added.len() as u64;
+    Ok(added)
+}
+
+fn raft_entry(logged: &wal::LoggedEntry) -> Result<Entry, String> {
+    let entry = proto::raftpb::Entry::decode(logged.raw.clone())
+        .map_err(|e| format!("failed to unmarshal entry {}: {e}", logged.index))?;
+    let entry_type = match entry.r#type {
+        0 => EntryType::EntryNormal,
+        1 => EntryType::EntryConfChange,
+        2 => EntryType::EntryConfChangeV2,
+        other => return Err(format!("unknown raft entry type {other}")),
+    };
+    let mut data = entry.data.unwrap_or_default();
+    if entry_type == EntryType::EntryConfChange {
+        data = conf_changes::to_raft(&data)?;
+    }
+    Ok(Entry { entry_type, term: entry.term, index: entry.index, data, ..Entry::default() })
+}
+
+/// The log and the snapshot of a member whose cluster begins with these members and a backend from
+/// elsewhere; `agreed` is what the snapshot says of them. They are committed, and the snapshot has
+/// them.
+///
+/// # Errors
+/// When the snapshot does not encode.
+pub(crate) fn restored(
+    initial: &Initial,
+    agreed: Vec<u8>,
+    with_conf_state: bool,
+) -> Result<Vec<DiskFile>, String> {
+    let entries = first_entries(initial);
+    let commit = entries.len() as u64;
+    let voters: Vec<u64> = initial.members.iter().map(|member| member.id).collect();
+    let vote = voters.first().copied().unwrap_or(0);
+    let mut snapshot = Snapshot { data: agreed.into(), ..Snapshot::default() };
+    let place = snapshot.mut_metadata();
+    (place.index, place.term) = (commit, 1);
+    place.set_conf_state(ConfState { voters, ..ConfState::default() });
+    let hard_state = HardState { term: 1, vote, commit, ..HardState::default() };
+    let owner = Owner { member_id: initial.own, cluster_id: initial.cluster_id };
+    let (mut wal, log) =
+        Wal::create(owner.encode(), &entries, &hard_state, wal::SEGMENT_SIZE_BYTES);
+    let mut record = Vec::new();
+    wal.encode_snapshot(&snapshot, with_conf_state, &mut record);
+    let mut files = Vec::new();
+    for op in [snapshot_file(&snapshot)?.1, log] {
+        if let DiskOp::Replace { path, bytes } = op {
+            files.push(DiskFile { path, bytes });
+        }
+    }
+    if let Some(log) = files.last_mut() {
+        log.bytes = [&log.bytes[..], &record].concat().into();
+    }
+    Ok(files)
+}

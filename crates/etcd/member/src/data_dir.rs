@@ -1,0 +1,132 @@
+//! What lies in a data directory, by etcd's names: `member/wal`, `member/snap` and `member/snap/db`.
+//!
+//! Mirrors `recoverSnapshotBackend` of `etcdserver/backend.go`: which database a start reads. Which
+//! files of the log it reads is for `consensus`.
+
+use bytes::Bytes;
+use prost::Message as _;
+use proto::etcdserverpb::Metadata;
+
+use crate::DiskFile;
+use crate::io::DiskOp;
+use crate::order;
+
+pub(crate) const WAL_DIR: &str = "member/wal/";
+pub(crate) const SNAP_DIR: &str = "member/snap/";
+/// The backend.
+pub(crate) const DB: &str = "member/snap/db";
+
+/// Whether a file with this path in a data directory is one of the log. A directory without any is one
+/// for a new member, whatever else lies in it (`wal.Exist`).
+pub fn is_log_file(path: &str) -> bool {
+    log_place(path).is_some()
+}
+
+/// A log file's number and its first entry, which its name tells.
+fn log_place(path: &str) -> Option<(u64, u64)> {
+    wal::parse_file_name(path.strip_prefix(WAL_DIR)?)
+}
+
+/// Whose directory it is, as the log's first record says.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Owner {
+    pub(crate) member_id: u64,
+    pub(crate) cluster_id: u64,
+}
+
+impl Owner {
+    pub(crate) fn encode(self) -> Vec<u8> {
+        Metadata { node_id: self.member_id, cluster_id: self.cluster_id }.encode_to_vec()
+    }
+
+    /// None for what is no such record.
+    pub(crate) fn decode(record: Bytes) -> Option<Owner> {
+        let Metadata { node_id, cluster_id } = Metadata::decode(record).ok()?;
+        Some(Owner { member_id: node_id, cluster_id })
+    }
+}
+
+/// The id of the member whose log lies there; none for a directory without one that can be read.
+pub fn id_on_disk(disk: &[DiskFile]) -> Option<u64> {
+    let dir = DataDir::new(disk);
+    let first = dir.segments.first()?;
+    let metadata = Metadata::decode(wal::metadata(&first.file.bytes)?).ok()?;
+    Some(metadata.node_id).filter(|id| *id != 0)
+}
+
+/// One file of the log.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Segment<'a> {
+    pub(crate) seq: u64,
+    /// The first entry that may be in it.
+    pub(crate) index: u64,
+    pub(crate) file: &'a DiskFile,
+}
+
+/// The files of a directory, found by name.
+pub(crate) struct DataDir<'a> {
+    files: &'a [DiskFile],
+    /// In order of their numbers.
+    pub(crate) segments: Vec<Segment<'a>>,
+}
+
+impl<'a> DataDir<'a> {
+    pub(crate) fn new(files: &'a [DiskFile]) -> Self {
+        let mut segments: Vec<Segment<'a>> = files
+            .iter()
+            .filter_map(|file| {
+                let (seq, index) = log_place(&file.path)?;
+                Some(Segment { seq, index, file })
+            })
+            .collect();
+        order::sort_by(&mut segments, |one, other| one.seq < other.seq);
+        DataDir { files, segments }
+    }
+
+    /// `wal.Exist`: a directory without a log is one for a new member.
+    pub(crate) fn has_log(&self) -> bool {
+        !self.segments.is_empty()
+    }
+
+    pub(crate) fn file(&self, path: &str) -> Option<&'a Bytes> {
+        self.files.iter().find(|file| file.path == path).map(|file| &file.bytes)
+    }
+
+    /// Paths of all snapshot files, the oldest first.
+    pub(crate) fn snapshots(&self) -> Vec<&'a str> {
+        let mut found: Vec<((u64, u64), &str)> = self
+            .files
+            .iter()
+            .filter_map(|file| {
+                let name = file.path.strip_prefix(SNAP_DIR)?;
+                Some((wal::parse_snap_file_name(name)?, file.path.as_str()))
+            })
+            .collect();
+        order::sort(&mut found);
+        found.into_iter().map(|(_, path)| path).collect()
+    }
+
+    /// The backend's file that goes with a snapshot at `index` (0 for none), and what makes it the
+    /// backend if it is not yet: that of a snapshot which came from the leader waits under a name of
+    /// its own. None when there is none.
+    ///
+    /// # Errors
+    /// When the database is older than the snapshot and the one that came with it is not there.
+    pub(crate) fn db(
+        &self,
+        index: u64,
+        consistent_index: impl Fn(&Bytes) -> Result<u64, String>,
+    ) -> Result<(Option<&'a Bytes>, Option<DiskOp>), String> {
+        let db = self.file(DB);
+        let reached = db.map_or(Ok(0), consistent_index)?;
+        if reached >= index {
+            return Ok((db, None));
+        }
+        let from = format!("{SNAP_DIR}{}", wal::snap_db_file_name(index));
+        let received = self.file(&from).ok_or(
+            "recovering backend from snapshot error: failed to find database snapshot file (snap: \
+             snapshot file doesn't exist)",
+        )?;
+        Ok((Some(received), Some(DiskOp::Rename { from, to: DB.into() })))
+    }
+}

@@ -1,0 +1,60 @@
+//! One etcd member as a deterministic actor: raft, apply, reads, streams, membership and the API.
+//!
+//! [`Member::turn`] is the whole contract: everything that happens to a member at one instant goes
+//! in as [`Input`]s, everything it does comes out as [`Output`]s. It reads no clock, draws no
+//! ambient chance and touches no file; the same inputs give the same outputs, natively and in wasm.
+//!
+//! Inside are three rooms, and each sees of the others what their doors give:
+//!
+//! - `consensus`: raft, the log and its files. Proposals in, committed entries out.
+//! - `state`: what an entry does to keys, leases, users, alarms and members. A function of the log.
+//! - `services`: KV, Watch, Lease, Auth, Cluster, Maintenance, Lock, Election, HTTP and API v2.
+//!
+//! `member` hands things from door to door, as `etcdserver/server.go` does; `offline` has what etcd's
+//! tools do to files while no member runs. The other modules are plain words that all rooms speak.
+//!
+//! Left out so far: TLS between members.
+
+mod body;
+mod bootstrap;
+pub mod chance;
+mod conf_change;
+mod consensus;
+mod counters;
+mod data_dir;
+pub mod id;
+mod initial;
+mod io;
+mod limits;
+mod member;
+mod offline;
+pub mod order;
+mod outbox;
+mod peer_message;
+mod peers;
+mod services;
+mod state;
+mod status;
+mod version;
+
+pub use bootstrap::Bootstrap;
+pub use conf_change::{Change, Kind as ChangeKind};
+pub use data_dir::{id_on_disk, is_log_file};
+pub use io::{AppliedEntry, CallId, DiskOp, Input, LogDigest, Output, PeerLabel, Trace};
+pub use member::Member;
+pub use member_config::defaults::TICK_US;
+pub use member_config::{
+    AutoCompaction, DiskFile, Join, MemberConfig, MemberInfo, PeerConfig, PlantedBug, TlsInfo,
+};
+pub use offline::{
+    Backup, FileHash, Migrated, Restore, Restored, Schema, backup, hash_kv, live_keys, migrate,
+    restore, saved_db, without_sum,
+};
+pub use proto::Profile;
+pub use state::Membership;
+pub use state::files::defragmented;
+pub use status::{MemberStatus, StatusCell};
+pub use version::ClusterVersion;
+
+/// Virtual time in microseconds since the session began.
+pub type Micros = u64;

@@ -1,0 +1,467 @@
+//! The member itself: it hands what happens through the doors of its three rooms.
+//!
+//! A turn is a whole instant. Each input goes to the room that it is for; at the end of the turn,
+//! new proposals and read rounds go to `consensus`, what that has committed to `state`, and what
+//! became of it to `services`, until nobody has anything left to say. How a Ready passes through is
+//! in `apply`.
+//!
+//! There are no timers. Every time-out of etcd's that a member has is counted in ticks or looked at in
+//! ticks, of 100 ms; a timer would only make more events.
+
+mod apply;
+
+use bytes::Bytes;
+use frame::MessageKind;
+
+use crate::DiskFile;
+use crate::consensus::{Consensus, Found};
+use crate::counters::Counters;
+use crate::data_dir::{DataDir, Owner};
+use crate::io::{Input, Output, PeerLabel, Trace};
+use crate::outbox::Outbox;
+use crate::peer_message::{self, PeerMessage};
+use crate::peers::Peers;
+use crate::services::{Clients, Desk, Requests, Services};
+use crate::state::{self, State};
+use crate::version::ClusterVersion;
+use crate::{MemberConfig, MemberStatus, Micros, limits};
+
+/// One etcd member. Made empty; it begins with [`Input::Start`].
+#[derive(Default)]
+pub struct Member {
+    running: Option<Box<Running>>,
+    last_status: MemberStatus,
+}
+
+impl Member {
+    pub fn new() -> Self {
+        Member::default()
+    }
+
+    /// Handles everything that is due at `now`, in order. After [`Output::Exited`] or
+    /// [`Output::Fatal`] it does nothing until it is started again.
+    pub fn turn(&mut self, now: Micros, inputs: Vec<Input>) -> Vec<Output> {
+        let mut out = Vec::new();
+        for input in inputs {
+            match (input, &mut self.running) {
+                (Input::Start { config, disk }, _) => match Running::start(*config, &disk, now) {
+                    Ok((running, outputs)) => {
+                        self.running = Some(Box::new(running));
+                        out.extend(outputs);
+                    }
+                    Err(reason) => out.push(Output::Fatal { reason }),
+                },
+                (input, Some(running)) => running.take(now, input),
+                (_, None) => {}
+            }
+        }
+        let Some(running) = &mut self.running else { return out };
+        let ended = running.flush(now);
+        let before = out.len();
+        running.out.empty_into(&mut out);
+        running.counters.left(now, &out[before..]);
+        if let Some(end) = ended {
+            self.last_status = running.status();
+            out.push(end);
+            self.running = None;
+        }
+        out
+    }
+
+    /// What it shows of itself; after its end, what it showed last.
+    pub fn status(&self) -> MemberStatus {
+        match &self.running {
+            Some(running) => running.status(),
+            None => self.last_status.clone(),
+        }
+    }
+
+    /// What it has stored; none while it does not run. This is no input: nothing is counted,
+    /// nothing is traced, nobody waits.
+    pub fn look(&self, look: &frame::Look) -> Option<frame::Looked> {
+        let running = self.running.as_ref()?;
+        let Owner { member_id, cluster_id } = running.owner;
+        Some(running.state.look(look, member_id, cluster_id))
+    }
+}
+
+struct Running {
+    config: MemberConfig,
+    owner: Owner,
+    consensus: Consensus,
+    state: State,
+    services: Services,
+    /// What services want of consensus.
+    requests: Requests,
+    clients: Clients,
+    peers: Peers,
+    counters: Counters,
+    out: Outbox,
+    /// Up to this entry an earlier process did what is done once: its tokens and alarms are not
+    /// made again.
+    replayed_to: u64,
+    /// Calls whose token belongs to a login that is not applied here yet, by its index (A13).
+    parked: Vec<(u64, Input)>,
+    /// (role, term, leader) and vote as last traced.
+    traced: (frame::Role, u64, u64),
+    traced_vote: (u64, u64),
+    /// The cluster's version as it was found fit to run in.
+    cluster_version: ClusterVersion,
+    /// When a leader other than the one before was first seen.
+    leader_elected_us: Micros,
+    /// The election clock of a new member was moved on.
+    advanced: bool,
+    /// Whoever looks at the backend's file is to find everything there.
+    is_looked_at: bool,
+    /// A graceful stop is on until this time at the latest.
+    stopping_until_us: Option<Micros>,
+    /// It was removed from the cluster, and stops at this time (M8).
+    removed_stop_us: Option<Micros>,
+}
+
+impl Running {
+    fn start(
+        config: MemberConfig,
+        disk: &[DiskFile],
+        now: Micros,
+    ) -> Result<(Running, Vec<Output>), String> {
+        let dir = DataDir::new(disk);
+        let mut found = Found::read(&config, &dir)?;
+        let (state, db) = State::recover(&config, &dir, found.snapshot())?;
+        let services = Services::new(&config, now)?;
+        let mut outputs = vec![Output::Trace(found.started())];
+        let ops: Vec<_> = db.into_iter().chain(std::mem::take(&mut found.disk_ops)).collect();
+        if !ops.is_empty() {
+            outputs.push(Output::Disk { op: 0, ops });
+        }
+        let (owner, replayed_to) = (found.owner, found.commit());
+        let consensus = Consensus::new(&config, found)?;
+        let standing = consensus.standing();
+        let mut running = Running {
+            traced: (frame::Role::Follower, 0, 0),
+            traced_vote: (standing.term(), standing.vote()),
+            consensus,
+            state,
+            services,
+            requests: Requests::new(config.seed, owner.member_id, now),
+            clients: Clients::new(config.auth_token_ttl_us),
+            peers: Peers::default(),
+            counters: Counters::default(),
+            out: Outbox::default(),
+            replayed_to,
+            parked: Vec::new(),
+            cluster_version: ClusterVersion::default(),
+            leader_elected_us: 0,
+            advanced: false,
+            is_looked_at: false,
+            stopping_until_us: None,
+            removed_stop_us: None,
+            owner,
+            config,
+        };
+        running.check_version()?;
+        if running.state.applied() > 0 {
+            running.tell_membership();
+        }
+        running.work(now);
+        running.link_heartbeats(true);
+        Ok((running, outputs))
+    }
+
+    /// The services, and the desk that they sit at now.
+    fn services(&mut self, now: Micros) -> (&mut Services, Desk<'_>) {
+        let desk = Desk {
+            now,
+            flags: &self.config,
+            member_id: self.owner.member_id,
+            cluster_id: self.owner.cluster_id,
+            state: self.state.own(),
+            raft: self.consensus.standing(),
+            peers: &self.peers,
+            counters: &mut self.counters,
+            leader_elected_us: self.leader_elected_us,
+            requests: &mut self.requests,
+            clients: &mut self.clients,
+            out: self.out.answers(),
+        };
+        (&mut self.services, desk)
+    }
+
+    fn take(&mut self, now: Micros, input: Input) {
+        match input {
+            Input::Start { .. } => {}
+            Input::Tick => self.tick(now),
+            Input::Peer { from, bytes } => self.peer(now, from, &bytes),
+            Input::PeerLost { peer } => {
+                self.peers.lost(peer);
+                self.consensus.peer_lost(peer);
+            }
+            Input::Call { call, method, metadata, request } => {
+                let (services, mut desk) = self.services(now);
+                if proto::tls::is_handshake(&method) {
+                    return services.handshake(&mut desk, call, &method, &request);
+                }
+                let metadata = services.on_connection(&mut desk, call, metadata);
+                let Some(metadata) = metadata else { return };
+                if let Some(index) = desk.login_to_wait_for(&metadata) {
+                    let input = Input::Call { call, method, metadata, request };
+                    return self.parked.push((index, input));
+                }
+                desk.counters.call_started(call, &method);
+                desk.counters.client_bytes.received += request.len() as u64;
+                services.call(&mut desk, call, &method, &metadata, request);
+                if let Some(successor) = self.requests.take_successor() {
+                    self.consensus.transfer_leader(successor);
+                }
+            }
+            Input::Open { call, method, metadata } => {
+                let (services, mut desk) = self.services(now);
+                let metadata = services.on_connection(&mut desk, call, metadata);
+                let Some(metadata) = metadata else { return };
+                desk.counters.call_started(call, &method);
+                services.open(&mut desk, call, &method, metadata);
+            }
+            Input::Message { call, message } => {
+                let (services, mut desk) = self.services(now);
+                if let Some(index) = desk.stream_login_to_wait_for(call) {
+                    return self.parked.push((index, Input::Message { call, message }));
+                }
+                desk.counters.client_bytes.received += message.len() as u64;
+                services.message(&mut desk, call, message);
+            }
+            Input::CloseSend { call } => {
+                let (services, mut desk) = self.services(now);
+                if let Some(index) = desk.stream_login_to_wait_for(call) {
+                    return self.parked.push((index, Input::CloseSend { call }));
+                }
+                services.close_send(&mut desk, call);
+            }
+            Input::CancelCall { call } => {
+                let (services, mut desk) = self.services(now);
+                services.cancel(&mut desk, call);
+                desk.counters.call_canceled(call);
+                self.parked.retain(|(_, input)| match input {
+                    Input::Call { call: parked, .. }
+                    | Input::Message { call: parked, .. }
+                    | Input::CloseSend { call: parked } => *parked != call,
+                    _ => true,
+                });
+            }
+            Input::DiskDone { op } => {
+                self.counters.disk_done(now, op);
+                self.disk_done(now, op);
+            }
+            Input::DiskFailed { reason } => {
+                self.out.fail(format!("failed to save Raft hard state and entries: {reason}"));
+            }
+            Input::Clock { epoch_us } => self.config.epoch_us = epoch_us,
+            Input::Commit => self.is_looked_at = true,
+            Input::Stop => self.stop(now),
+            Input::Trap => trap(&self.config.name),
+        }
+    }
+
+    /// One tick, and before it the initial advance of the election clock that etcd makes when its
+    /// peers are there (`adjustTicks` in etcdserver/server.go).
+    fn tick(&mut self, now: Micros) {
+        self.out.tick();
+        let ticks = self.out.ticks();
+        for _ in 0..self.raft_ticks(ticks) {
+            self.consensus.tick();
+        }
+        if self.removed_stop_us.is_some() {
+            self.consensus.say_farewell(&mut self.out);
+        }
+        if !self.advanced && ticks >= limits::INITIAL_ADVANCE_AFTER_TICKS {
+            let members = self.state.membership().members().count();
+            if members == 1 || self.peers.active(now) > 1 {
+                self.advanced = true;
+                let ticks = self.config.election_ticks();
+                for _ in limits::INITIAL_ADVANCE_LESS_TICKS..ticks {
+                    self.consensus.tick();
+                }
+            }
+            self.advanced |= ticks * limits::TICK_US >= limits::PEER_SILENCE_US;
+        }
+        self.peers.forget_silent(now);
+        let (services, mut desk) = self.services(now);
+        services.tick(&mut desk, ticks);
+        self.look_after_snapshots(now);
+        self.link_heartbeats(false);
+    }
+
+    /// How many of raft's ticks end with that tick of the clock.
+    fn raft_ticks(&self, ticks: u64) -> u64 {
+        let interval_us = Micros::from(self.config.heartbeat_interval_ms.max(1)) * 1_000;
+        let until = |ticks: u64| ticks * limits::TICK_US / interval_us;
+        until(ticks) - until(ticks - 1)
+    }
+
+    /// Keeps idle streams alive, as rafthttp does, so that a silent peer is a dead or cut one.
+    fn link_heartbeats(&mut self, all: bool) {
+        let own = self.owner.member_id;
+        let label = PeerLabel { kind: MessageKind::LinkHeartbeat, ..PeerLabel::default() };
+        for member in self.state.membership().members().filter(|member| member.id != own) {
+            if all || self.out.is_idle(member.id) {
+                self.out.peer(member.id, Bytes::new(), label.clone());
+            }
+            // Whoever may lead needs to know what everybody runs.
+            if all || self.out.ticks().is_multiple_of(limits::VERSION_CHECK_TICKS) {
+                let version = PeerMessage::Version(self.config.version());
+                self.out.tell(member.id, &version, MessageKind::LinkHeartbeat);
+            }
+        }
+    }
+
+    fn peer(&mut self, now: Micros, from: u64, bytes: &Bytes) {
+        if self.state.membership().is_removed(from) {
+            // Its streams are refused, which is how it learns of it (M8).
+            return self.out.tell(from, &PeerMessage::Gone, MessageKind::Other);
+        }
+        self.peers.heard(from, now);
+        self.counters.received(from, bytes.len());
+        if peer_message::is_one(bytes) {
+            return self.peer_message(now, from, bytes);
+        }
+        if !bytes.is_empty()
+            && let Err(reason) = self.consensus.receive(bytes, |data| state::decode(data).is_ok())
+        {
+            self.out.fail(reason);
+        }
+    }
+
+    fn peer_message(&mut self, now: Micros, from: u64, bytes: &Bytes) {
+        let (services, mut desk) = self.services(now);
+        match PeerMessage::decode(bytes) {
+            Some(PeerMessage::Ask { number, method, body }) => {
+                services.peer_asks(&mut desk, (from, number), &method, &body);
+            }
+            Some(PeerMessage::Answer { number, result }) => {
+                services.peer_answers(&mut desk, number, result);
+            }
+            Some(PeerMessage::Version(version)) => services.peer_version(from, &version),
+            Some(PeerMessage::Gone) => {
+                self.removed_stop_us.get_or_insert(now);
+            }
+            // As with a message of raft's that is none.
+            None => {}
+        }
+    }
+
+    /// SIGTERM: a leader hands over to the peer heard from last, then the process ends (X6).
+    fn stop(&mut self, now: Micros) {
+        self.stopping_until_us = Some(now);
+        if !self.consensus.standing().is_leader() {
+            return;
+        }
+        let membership = self.state.membership();
+        let is_voter = |id: u64| membership.voters().any(|member| member.id == id);
+        if let Some(successor) = self.peers.latest(is_voter) {
+            self.consensus.transfer_leader(successor);
+            self.stopping_until_us = Some(now + limits::TRANSFER_TIMEOUT_US);
+        }
+    }
+
+    /// The end of a turn: new proposals, read rounds and everything raft has ready.
+    fn flush(&mut self, now: Micros) -> Option<Output> {
+        let (services, mut desk) = self.services(now);
+        services.publish(&mut desk);
+        loop {
+            self.propose();
+            if let Some(context) = self.requests.next_read_round(now) {
+                self.consensus.read_index(context);
+            }
+            self.work(now);
+            let unparked = self.unpark(now);
+            let (services, mut desk) = self.services(now);
+            // Recipes ask further questions when they are answered: those belong to this turn too.
+            if !services.send_watch_responses(&mut desk) && !unparked {
+                break;
+            }
+        }
+        // What a start applies waits for the first tick: until then only the files are made or
+        // mended that it needs.
+        let is_looked_at = std::mem::take(&mut self.is_looked_at) && self.state.is_behind();
+        if self.out.ticks() > 0 && (is_looked_at || self.state.is_commit_due(&self.config)) {
+            self.write_backend();
+        }
+        if let Some(reason) = self.out.take_fatal() {
+            return Some(Output::Fatal { reason });
+        }
+        if self.removed_stop_us.is_some_and(|until| now >= until) {
+            return Some(Output::Removed);
+        }
+        let handed_over = !self.consensus.standing().is_leader();
+        if !self.stopping_until_us.is_some_and(|until| now >= until || handed_over) {
+            return None;
+        }
+        self.write_backend();
+        Some(Output::Exited)
+    }
+
+    fn propose(&mut self) {
+        let proposals = &mut self.requests.proposals;
+        if !proposals.has_unsent() || self.consensus.standing().leader().is_none() {
+            return;
+        }
+        let unsent = proposals.take_unsent();
+        if !unsent.is_empty()
+            && !self.consensus.propose(unsent.iter().map(|(_, data)| data.clone()))
+        {
+            proposals.put_back(unsent);
+        }
+        let mut changes = proposals.take_unsent_changes().into_iter();
+        while let Some(change) = changes.next() {
+            if !self.consensus.propose_change(&change) {
+                let left = std::iter::once(change).chain(changes).collect();
+                return proposals.put_back_changes(left);
+            }
+        }
+    }
+
+    /// Calls whose login has been applied meanwhile; whether there were any.
+    fn unpark(&mut self, now: Micros) -> bool {
+        if self.parked.is_empty() {
+            return false;
+        }
+        let applied = self.state.applied();
+        let ready: Vec<_> = self.parked.extract_if(.., |(index, _)| *index <= applied).collect();
+        let any = !ready.is_empty();
+        for (_, input) in ready {
+            self.take(now, input);
+        }
+        any
+    }
+
+    fn status(&self) -> MemberStatus {
+        MemberStatus {
+            role: self.role(),
+            applied: self.state.applied(),
+            revision: self.state.store().rev(),
+            keys: self.state.store().key_count() as u64,
+            ..self.consensus.status(state::label)
+        }
+    }
+
+    /// A learner is shown as one, whatever raft calls it.
+    fn role(&self) -> frame::Role {
+        let own = self.state.membership().get(self.owner.member_id);
+        match own.is_some_and(|member| member.is_learner) {
+            true => frame::Role::Learner,
+            false => self.consensus.standing().role(),
+        }
+    }
+
+    /// Tells the members as they are now known here.
+    fn tell_membership(&mut self) {
+        let (cluster_id, membership) = (self.owner.cluster_id, self.state.membership());
+        let members = membership.members().cloned().collect();
+        let version = self.cluster_version.clone();
+        self.out.trace(Trace::Membership { cluster_id, members, version });
+    }
+}
+
+/// A real panic, as a bug in the member would be.
+fn trap(name: &str) -> ! {
+    panic!("{name} was told to trap")
+}

@@ -1,0 +1,122 @@
+//! A data directory out of a snapshot of the database (`clientv3/snapshot/v3_snapshot.go`, `etcdutl` in
+//! 3.5; N4, N5).
+//!
+//! The directory is that of a member of a new cluster: ids come from the flags, and the log begins with
+//! the members as they are given there. Keys with their revisions, leases, users, roles and alarms stay;
+//! who was a member of the old cluster is left out, in 3.4 too, where the real tool leaves it in the
+//! file and goes by what it wrote beside it.
+
+use bytes::Bytes;
+use proto::{Profile, raftpb};
+use sha2::{Digest, Sha256};
+
+use crate::DiskFile;
+use crate::bootstrap::Bootstrap;
+use crate::conf_change::{Change, Kind};
+use crate::consensus::restored;
+use crate::data_dir::DB;
+use crate::initial::Initial;
+use crate::state::{Place, State, files};
+use crate::{MemberConfig, PeerConfig};
+
+/// The flags of `snapshot restore` that say whose directory it is to be.
+#[derive(Clone, Debug)]
+pub struct Restore {
+    pub name: String,
+    pub initial_cluster: Vec<PeerConfig>,
+    pub initial_cluster_token: String,
+    pub initial_advertise_peer_urls: Vec<String>,
+    pub profile: Profile,
+    /// By how much the revision goes up, so that it never seems to have gone back; 0 leaves all as it
+    /// is. What came before is compacted then (N7).
+    pub bump_revision: u64,
+}
+
+/// The directory's files, and who its members are.
+#[derive(Clone, Debug)]
+pub struct Restored {
+    pub files: Vec<DiskFile>,
+    pub cluster_id: u64,
+    /// Ids and peer URLs, in order of ids.
+    pub members: Vec<(u64, Vec<String>)>,
+    /// The last revision in the snapshot and the one that it was raised to, if it was.
+    pub bumped: Option<(i64, i64)>,
+}
+
+/// What a sum adds to a file of whole pages.
+const SUM_BYTES: usize = 32;
+
+impl Restore {
+    /// Whether the flags hold together.
+    ///
+    /// # Errors
+    /// etcd's text.
+    pub fn verify(&self) -> Result<(), String> {
+        let bootstrap = Bootstrap {
+            name: &self.name,
+            initial_cluster: &self.initial_cluster,
+            advertised: &self.initial_advertise_peer_urls,
+            profile: self.profile,
+        };
+        bootstrap.verify()
+    }
+}
+
+/// Makes the directory out of a database ([`saved_db`]).
+///
+/// # Errors
+/// When the flags do not say who this is, or the bytes are no database.
+pub fn restore(db: &Bytes, restore: &Restore) -> Result<Restored, String> {
+    let config = MemberConfig {
+        name: restore.name.clone(),
+        initial_cluster: restore.initial_cluster.clone(),
+        initial_cluster_token: restore.initial_cluster_token.clone(),
+        profile: restore.profile,
+        ..MemberConfig::default()
+    };
+    let initial = Initial::new(&config)?;
+    let mut state = State::new(&config);
+    for member in &initial.members {
+        let kind = Kind::Add { member: member.clone(), promote: false };
+        state.change_members(&Change { id: 0, node_id: member.id, kind }, 0);
+    }
+    let since_3_5 = restore.profile >= Profile::V3_5;
+    let voters = initial.members.iter().map(|member| member.id).collect();
+    let conf_state = raftpb::ConfState { voters, ..raftpb::ConfState::default() };
+    let place = Place {
+        index: initial.members.len() as u64,
+        since_3_5: since_3_5.then_some((1, conf_state)),
+        ..Place::default()
+    };
+    let (db, bumped) = files::for_members(db, state.membership(), &place, restore.bump_revision)?;
+    let mut files = vec![DiskFile { path: DB.into(), bytes: db }];
+    files.extend(restored(&initial, state.v2_image(), since_3_5)?);
+    let members = initial.members.iter().map(|m| (m.id, m.peer_urls.clone())).collect();
+    Ok(Restored { files, cluster_id: initial.cluster_id, members, bumped })
+}
+
+/// A saved snapshot without the sum at its end, if it has one.
+pub fn without_sum(file: &Bytes) -> Bytes {
+    let sum_bytes = if file.len() % 512 == SUM_BYTES { SUM_BYTES } else { 0 };
+    file.slice(..file.len() - sum_bytes)
+}
+
+/// The database in a saved snapshot.
+///
+/// # Errors
+/// The text of etcd: a sum that is missing or wrong.
+pub fn saved_db(file: &Bytes, skip_hash_check: bool) -> Result<Bytes, String> {
+    let db = without_sum(file);
+    if db.len() == file.len() && !skip_hash_check {
+        return Err("snapshot missing hash but --skip-hash-check=false".into());
+    }
+    let (expected, got) = (&file[db.len()..], Sha256::digest(&db));
+    if !skip_hash_check && expected != &got[..] {
+        let list = |bytes: &[u8]| {
+            let numbers: Vec<String> = bytes.iter().map(u8::to_string).collect();
+            format!("[{}]", numbers.join(" "))
+        };
+        return Err(format!("expected sha256 {}, got {}", list(expected), list(&got)));
+    }
+    Ok(db)
+}

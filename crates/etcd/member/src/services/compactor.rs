@@ -1,0 +1,74 @@
+//! Automatic compaction (`etcdserver/api/v3compactor`; K8).
+
+use std::collections::VecDeque;
+
+use proto::etcdserverpb::{CompactionRequest, InternalRaftRequest};
+
+use super::desk::Desk;
+use super::proposals::Waiter;
+use crate::AutoCompaction;
+use crate::{Micros, limits};
+
+/// `periodic` looks at the revision ten times in each of its periods.
+const SAMPLES_PER_PERIOD: u64 = 10;
+const PERIOD_US_MAX: Micros = 3_600_000_000;
+/// `revision` looks this often.
+const REVISION_CHECK_US: Micros = 300_000_000;
+
+#[derive(Default)]
+pub(super) struct Compactor {
+    last_look_us: Micros,
+    last_compaction_us: Micros,
+    /// Revisions as they were, oldest first.
+    samples: VecDeque<i64>,
+}
+
+impl Compactor {
+    /// A look with every tick. All members go on sampling, so that whoever takes over knows how old what
+    /// is; only the leader compacts.
+    pub(super) fn look(&mut self, desk: &mut Desk<'_>) {
+        let (now, current) = (desk.now, desk.state.store().rev());
+        let leads = desk.raft.is_leader();
+        if self.samples.is_empty() && desk.flags.auto_compaction != AutoCompaction::Off {
+            self.last_look_us = now;
+            return self.samples.push_back(current);
+        }
+        let target = match desk.flags.auto_compaction {
+            AutoCompaction::Off => return,
+            AutoCompaction::Revision { retention } => {
+                if now < self.last_look_us + REVISION_CHECK_US {
+                    return;
+                }
+                self.last_look_us = now;
+                current - retention
+            }
+            AutoCompaction::Periodic { retention_us } => {
+                let period_us = retention_us.clamp(1, PERIOD_US_MAX);
+                let interval_us = (period_us / SAMPLES_PER_PERIOD).max(limits::TICK_US);
+                if now < self.last_look_us + interval_us {
+                    return;
+                }
+                self.last_look_us = now;
+                self.samples.push_back(current);
+                let kept = (retention_us / interval_us).max(1) as usize;
+                while self.samples.len() > kept + 1 {
+                    self.samples.pop_front();
+                }
+                let is_due = now >= self.last_compaction_us + period_us;
+                if !leads || self.samples.len() <= kept || !is_due {
+                    return;
+                }
+                self.last_compaction_us = now;
+                self.samples.pop_front().unwrap_or(0)
+            }
+        };
+        if !leads || target <= desk.state.store().compact_rev().max(0) {
+            return;
+        }
+        let request = InternalRaftRequest {
+            compaction: Some(CompactionRequest { revision: target, physical: false }),
+            ..InternalRaftRequest::default()
+        };
+        desk.submit_own(Waiter::Nobody, request);
+    }
+}

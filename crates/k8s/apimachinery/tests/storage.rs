@@ -1,0 +1,176 @@
+//! Bytes that real API servers wrote, both ways.
+
+#![allow(clippy::disallowed_methods)] // a test reads its tables from real files
+
+use std::collections::BTreeMap;
+use std::io::Write;
+use std::process::{Command, Stdio};
+
+use apimachinery::protobuf::{self, decode, decode_custom, encode, event_as};
+use apimachinery::yaml;
+use proptest::prelude::*;
+use proptest::sample::Index;
+use proto::base64::decode_padded;
+use serde_json::{Value, json};
+
+/// All that a whole control plane has stored; it lies beside the repository and may be missing.
+const MEASURED: &str =
+    concat!(env!("CARGO_MANIFEST_DIR"), "/../../../../shared/external/registry-dump.jsonl");
+
+/// Keys and values, a pair a line.
+fn rows(text: &str) -> Vec<(String, Vec<u8>)> {
+    let row = |line| {
+        let row: Value = serde_json::from_str(line).expect("rows are JSON");
+        let text = |name: &str| row[name].as_str().expect("rows have texts");
+        (text("key").to_string(), decode_padded(text("value_b64")).expect("rows are base64"))
+    };
+    text.lines().map(row).collect()
+}
+
+/// Every value must come back; the number of those in protobuf and in JSON.
+fn round_trips(rows: Vec<(String, Vec<u8>)>) -> (usize, usize) {
+    let (mut protobuf, mut json, mut wrong) = (0, 0, Vec::new());
+    for (key, mut value) in rows {
+        if value.starts_with(b"k8s:enc:") || key == "compact_rev_key" {
+            continue;
+        }
+        *if value.starts_with(b"{") { &mut json } else { &mut protobuf } += 1;
+        let is_custom = key.starts_with("/registry/stable.example.com/");
+        let object = if is_custom { decode_custom(&value) } else { decode(&value) };
+        let again = object.and_then(|object| encode(&object)).unwrap_or_else(String::into_bytes);
+        if key.starts_with("/registry/csinodes/") {
+            // The values are of Kubernetes 1.36; 1.37 added a status, which is empty here.
+            let end = value.len() - 4;
+            value.splice(end..end, *b"\x1a\0");
+            value[35] += 2;
+        }
+        if again != value {
+            wrong.push(format!("{key}:\n{}\n{}", value.escape_ascii(), again.escape_ascii()));
+        }
+    }
+    assert!(wrong.is_empty(), "{} differ\n{}", wrong.len(), wrong.join("\n"));
+    (protobuf, json)
+}
+
+#[test]
+fn a_value_of_each_sort_comes_back_byte_for_byte() {
+    assert_eq!(round_trips(rows(include_str!("data/stored.jsonl"))), (14, 2));
+}
+
+#[test]
+fn all_measured_values_come_back_byte_for_byte() {
+    match std::fs::read_to_string(MEASURED) {
+        Ok(text) => assert_eq!(round_trips(rows(&text)), (464, 24)),
+        Err(_) => println!("skipped: ../shared/external/registry-dump.jsonl is not there"),
+    }
+}
+
+#[test]
+fn garbage_is_refused_in_the_servers_words() {
+    for line in include_str!("data/garbage.jsonl").lines() {
+        let [value, error]: [String; 2] = serde_json::from_str(line).unwrap();
+        let value = decode_padded(&value).unwrap();
+        assert_eq!(decode(&value).err(), Some(error), "{}", value.escape_ascii());
+    }
+    let text = "invalid character 'o' in literal null (expecting 'u')";
+    assert_eq!(decode_custom(b"no json at all"), Err(text.to_string()));
+}
+
+#[test]
+fn secrets_are_bytes_and_revisions_are_not_stored() {
+    let mut secret = json!({
+        "apiVersion": "v1",
+        "kind": "Secret",
+        "metadata": {"name": "s", "namespace": "default", "resourceVersion": "7"},
+        "data": {"password": "czNjcjN0"},
+        "type": "Opaque",
+    });
+    let bytes = encode(&secret).unwrap();
+    let tail = b"\x12\x12\n\x08password\x12\x06s3cr3t\x1a\x06Opaque\x1a\x00\"\x00";
+    assert!(bytes.ends_with(tail), "{}", bytes.escape_ascii());
+    secret["metadata"].as_object_mut().unwrap().remove("resourceVersion");
+    assert_eq!(decode(&bytes), Ok(secret));
+}
+
+#[test]
+fn both_forms_of_an_event_are_stored_alike() {
+    let rows = rows(include_str!("data/stored.jsonl"));
+    let (_, stored) = rows.iter().find(|(key, _)| key.starts_with("/registry/events/")).unwrap();
+    let event = decode(stored).unwrap();
+    let new = event_as("events.k8s.io/v1", event.clone());
+    assert_eq!((&new["note"], &new["message"]), (&event["message"], &Value::Null));
+    assert_eq!(encode(&new).as_ref(), Ok(stored));
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(32))]
+
+    /// A real value with some bytes changed, cut anywhere.
+    #[test]
+    fn damaged_values_never_panic(row: Index, end: Index, damage: Vec<(Index, u8)>) {
+        let rows = rows(include_str!("data/stored.jsonl"));
+        let mut value = row.get(&rows).1.clone();
+        for (at, byte) in damage {
+            let at = at.index(value.len());
+            value[at] = byte;
+        }
+        value.truncate(end.index(value.len() + 1).max(8));
+        if let Ok(object) = decode(&value) {
+            let again = encode(&object).unwrap();
+            prop_assert_eq!(decode(&again), Ok(object));
+        }
+    }
+
+    #[test]
+    fn any_bytes_are_read_or_refused(bytes: Vec<u8>) {
+        let _ = (decode(&bytes), decode(&[b"k8s\0", &bytes[..]].concat()), decode_custom(&bytes));
+    }
+
+    #[test]
+    fn config_maps_come_back(data: BTreeMap<String, String>, name: String, generation: i64) {
+        let mut object = json!({
+            "apiVersion": "v1", "kind": "ConfigMap", "data": data,
+            "metadata": {"name": name, "generation": generation},
+        });
+        if data.is_empty() {
+            object.as_object_mut().unwrap().remove("data");
+        }
+        let metadata = object["metadata"].as_object_mut().unwrap();
+        metadata.retain(|_, value| *value != "" && *value != 0);
+        prop_assert_eq!(decode(&encode(&object).unwrap()), Ok(object));
+    }
+}
+
+/// `auger` (`github.com/etcd-io/auger`) prints the same YAML of the same bytes, and makes the same bytes of it.
+#[test]
+fn the_real_auger_reads_and_writes_the_same() {
+    let auger = |command: &str, input: &[u8]| {
+        let mut child = Command::new("auger")
+            .arg(command)
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::null())
+            .spawn()
+            .ok()?;
+        child.stdin.take()?.write_all(input).ok()?;
+        Some(child.wait_with_output().ok()?.stdout)
+    };
+    if auger("version", b"").is_none() {
+        return println!("skipped: there is no auger in the path to compare with");
+    }
+    let all = std::fs::read_to_string(MEASURED).unwrap_or_default();
+    let rows = rows(include_str!("data/stored.jsonl")).into_iter().chain(rows(&all));
+    let mut compared = 0;
+    // What is JSON goes through it as it is, and 1.37 has added a status to CSINodes.
+    let is_compared = |(key, value): &(String, Vec<u8>)| {
+        value.starts_with(protobuf::PREFIX) && !key.starts_with("/registry/csinodes/")
+    };
+    for (key, value) in rows.filter(is_compared).step_by(5) {
+        let own = yaml::write(&decode(&value).expect("it was stored"));
+        let real = auger("decode", &value).unwrap_or_default();
+        assert_eq!(String::from_utf8_lossy(&real), own, "{key}");
+        assert_eq!(auger("encode", own.as_bytes()).unwrap_or_default(), value, "{key}");
+        compared += 1;
+    }
+    println!("{compared} values are read and written alike");
+}

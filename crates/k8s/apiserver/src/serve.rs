@@ -1,0 +1,596 @@
+//! Paths: what the server tells of itself, and the way from a request to its verb (`endpoints/installer.go`).
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use apimachinery::Value;
+use apimachinery::json::compact;
+use apimachinery::resources::builtin;
+use apimachinery::status::Status;
+use bytes::Bytes;
+use executor::TaskId;
+use golang::json::{Object, array, string};
+use posix::{Caller, Kernel};
+use prost::Message;
+use proto::Code;
+use proto::http::{self, Header, Response};
+use sha2::{Digest, Sha256};
+
+use crate::answer::{
+    Outcome, json_body, list_text, method_not_allowed, refused, status_text, text_body,
+};
+use crate::audit::Origin;
+use crate::authz::{self, Mode};
+use crate::door::{self, Entry};
+use crate::endings::EndingNamespaces;
+use crate::etcd::Etcd;
+use crate::health::{self, Health};
+use crate::lists::{Scope, wants_table};
+use crate::nodes;
+use crate::objects::{DeleteOptions, Place, name_of, nothing_there};
+use crate::openapi;
+use crate::registry::{Registry, Resource, group_version};
+use crate::request::{Request, Target};
+use crate::table::{list_table, table};
+use crate::tokens::{self, Signer};
+use crate::{authn, components, events, left_out, reviews};
+
+/// What an API server is made of.
+pub(crate) struct Server {
+    pub(crate) kernel: Rc<dyn Kernel>,
+    pub(crate) etcd: Etcd,
+    /// `/registry`.
+    pub(crate) prefix: String,
+    pub(crate) registry: Registry,
+    pub(crate) health: Health,
+    /// How it is decided who may do what.
+    pub(crate) modes: RefCell<Vec<Mode>>,
+    /// Gives out the tokens of service accounts.
+    pub(crate) signer: Signer,
+    pub(crate) ending_namespaces: EndingNamespaces,
+    tasks: RefCell<Vec<TaskId>>,
+}
+
+impl Server {
+    pub(crate) fn new(
+        kernel: Rc<dyn Kernel>,
+        etcd: Etcd,
+        prefix: String,
+        signer: Signer,
+    ) -> Rc<Server> {
+        let (registry, tasks) = (Registry::default(), RefCell::default());
+        let health = Health::new(etcd.settings.health_us, etcd.settings.ready_us);
+        let modes = RefCell::new(vec![Mode::AlwaysAllow]);
+        let ending_namespaces = EndingNamespaces::default();
+        Rc::new(Server {
+            kernel,
+            etcd,
+            prefix,
+            registry,
+            health,
+            modes,
+            signer,
+            ending_namespaces,
+            tasks,
+        })
+    }
+
+    /// Work that ends with the server at the latest.
+    pub(crate) fn spawn(&self, work: impl Future<Output = ()> + 'static) {
+        let executor = self.kernel.executor();
+        let mut tasks = self.tasks.borrow_mut();
+        tasks.retain(|task| !executor.is_done(*task));
+        tasks.push(self.kernel.spawn(work));
+    }
+
+    /// Begins to watch a resource, once somebody wants to know.
+    pub(crate) fn follow(self: &Rc<Self>, resource: &Resource) {
+        if resource.cache.is_new() {
+            let (cache, server) = (resource.cache.clone(), self.clone());
+            self.spawn(async move { cache.run(&server.etcd).await });
+        }
+    }
+
+    /// Ends all of it; whoever still waits for an answer gets none.
+    pub(crate) fn end(&self) {
+        let tasks = self.tasks.take();
+        tasks.into_iter().for_each(|task| self.kernel.executor().kill(task));
+    }
+}
+
+/// The head of an answer in pieces.
+pub(crate) fn head(status: u32) -> Bytes {
+    let headers = vec![Header::new("Content-Type", "application/json")];
+    Response { status, headers, body: Bytes::new() }.encode_to_vec().into()
+}
+
+/// Serves one caller who has come in.
+pub(crate) async fn serve(server: Rc<Server>, caller: Box<dyn Caller>, entry: Entry) {
+    if caller.method() != http::METHOD {
+        let text = format!("{} is not served here", caller.method());
+        return caller.end(Err(proto::Status::new(Code::Unimplemented, text)));
+    }
+    let asked_us = server.kernel.now_us();
+    let message = match caller.request() {
+        Some(request) => Some(request.clone()),
+        None => caller.next().await,
+    };
+    let Some(message) = message.and_then(|bytes| http::Request::decode(bytes).ok()) else { return };
+    let mut request = Request::new(message);
+    match authn::identify(&server, entry, &request).await {
+        Ok(user) => request.user = user,
+        Err(status) => return door::answer(&*caller, &refused(&status)),
+    }
+    let origin = Origin::new(&request, caller.from(), asked_us);
+    server.etcd.audit.serve(&origin, respond(&server, caller, &request, &origin)).await;
+}
+
+async fn respond(
+    server: &Rc<Server>,
+    caller: Box<dyn Caller>,
+    request: &Request,
+    origin: &Rc<Origin>,
+) {
+    if let Some(target) = request.target().filter(nodes::concerns) {
+        return nodes::serve(server, &*caller, request, &target).await;
+    }
+    if caller.request().is_some() {
+        let response = answer(server, request).await;
+        return caller.end(Ok(response.encode_to_vec().into()));
+    }
+    if request.is_set("watch")
+        && let Some(target) = request.target()
+        && let Some(resource) = server.registry.get(&target.group, &target.version, &target.plural)
+    {
+        server.follow(&resource);
+        let scope = Scope { server, resource: &resource, namespace: target.namespace.as_deref() };
+        let _watching = server.etcd.audit.watch(origin, scope.prefix());
+        if let Err(status) = scope.watch(request, &*caller).await {
+            caller.send(head(status.code.into()));
+            caller.send(status_text(&status).into());
+        }
+        return caller.end(Ok(Bytes::new()));
+    }
+    let mut response = answer(server, request).await;
+    let body = std::mem::take(&mut response.body);
+    caller.send(response.encode_to_vec().into());
+    caller.send(body);
+    caller.end(Ok(Bytes::new()));
+}
+
+async fn answer(server: &Rc<Server>, request: &Request) -> Response {
+    if let Some(response) = health::answer(server, request).await {
+        return response;
+    }
+    if let Some(response) = reviews::answer(server, request).await {
+        return response;
+    }
+    if let Some(response) = own(server, request) {
+        return response;
+    }
+    if let Some(status) = left_out::path(&request.path) {
+        return refused(&status);
+    }
+    match events::older(request) {
+        Some(Ok(older)) => return events::newer(Box::pin(answer(server, &older)).await),
+        Some(Err(status)) => return refused(&status),
+        None => {}
+    }
+    let Some(mut target) = request.target() else {
+        return text_body(404, "404 page not found\n");
+    };
+    // A binding is one of the pod that it names.
+    if (target.group.as_str(), target.plural.as_str()) == ("", "bindings")
+        && let Ok(binding) = request.json()
+    {
+        target.name = binding["metadata"]["name"].as_str().map(String::from);
+        (target.plural, target.subresource) = ("pods".into(), Some("binding".into()));
+    }
+    let Some(resource) = server.registry.get(&target.group, &target.version, &target.plural) else {
+        return match known(server).iter().any(|it| is(it, &target)) {
+            true => refused(&left_out::refusal(&target.plural)),
+            false => text_body(404, "404 page not found\n"),
+        };
+    };
+    let answered = match resource.named.kind.as_str() {
+        "ComponentStatus" => components::answer(server, request, &target, &resource).await,
+        _ => {
+            server.follow(&resource);
+            of_resource(server, request, &target, &resource).await
+        }
+    };
+    match answered {
+        Ok((status, body, mut warnings)) => {
+            let old = DEPRECATED.iter().find(|(kind, _)| *kind == resource.named.kind);
+            warnings.extend(old.map(|(_, text)| text.to_string()));
+            let mut response = json_body(status, body);
+            let warning = |text: &String| Header::new("Warning", format!("299 - {}", string(text)));
+            response.headers.extend(warnings.iter().map(warning));
+            response
+        }
+        Err(status) => refused(&status),
+    }
+}
+
+/// Kinds that have had their time, and what their users are told.
+const DEPRECATED: [(&str, &str); 2] = [
+    ("ComponentStatus", "v1 ComponentStatus is deprecated in v1.19+"),
+    ("Endpoints", "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice"),
+];
+
+/// Status, body and warnings.
+pub(crate) type Answer = (u16, String, Vec<String>);
+
+async fn of_resource(
+    server: &Rc<Server>,
+    request: &Request,
+    target: &Target,
+    resource: &Resource,
+) -> Outcome<Answer> {
+    let namespace = target.namespace.as_deref();
+    if target.name.is_some() && resource.is_namespaced != namespace.is_some() {
+        return Err(nothing_there());
+    }
+    let scope = Scope { server, resource, namespace };
+    let subresource = target.subresource.as_deref().unwrap_or_default();
+    let is_served = match subresource {
+        "" => true,
+        "status" => resource.has_status,
+        "scale" => resource.scale.is_some(),
+        "binding" | "eviction" => resource.named.kind == "Pod",
+        "approval" => resource.named.kind == "CertificateSigningRequest",
+        "finalize" => resource.named.kind == "Namespace",
+        "token" => resource.named.kind == "ServiceAccount",
+        _ => false,
+    };
+    if !is_served {
+        return Err(nothing_there());
+    }
+    // An approval is a status that others may write.
+    let subresource = if subresource == "approval" { "status" } else { subresource };
+    let place = |name| Place { server, resource, namespace, name, subresource };
+    let (status, object, mut warnings) = match (request.method.as_str(), target.name.as_deref()) {
+        ("GET", Some(name)) => (200, place(name).get().await?, Vec::new()),
+        ("GET", None) => {
+            let (objects, meta) = scope.list(request).await?;
+            if let Some(wanted) = still_to_come(request, &meta) {
+                return late(server, request, wanted, &meta).await;
+            }
+            return Ok((200, listed(server, request, resource, &objects, meta), Vec::new()));
+        }
+        ("POST", None) => {
+            let body = request.json()?;
+            let name = name_of(server, &body);
+            let (object, warnings) = place(&name).create(request, body).await?;
+            (201, object, warnings)
+        }
+        ("POST", Some(name)) if subresource == "binding" => {
+            (201, place(name).bind(request, &request.json_as("Binding")?).await?, Vec::new())
+        }
+        ("POST", Some(name)) if subresource == "eviction" => {
+            (201, place(name).evict(request).await?, Vec::new())
+        }
+        ("POST", Some(name)) if subresource == "token" => {
+            (201, tokens::issue(&place(name), request).await?, Vec::new())
+        }
+        ("PUT", Some(name)) if subresource == "finalize" => {
+            (200, place(name).finalize(request, &request.json_as("Namespace")?).await?, Vec::new())
+        }
+        ("PUT", Some(name)) => {
+            let (object, warnings) = place(name).replace(request, request.json()?).await?;
+            (200, object, warnings)
+        }
+        ("PATCH", Some(name)) => {
+            let (object, warnings) = place(name).patch(request).await?;
+            (200, object, warnings)
+        }
+        ("DELETE", Some(name)) if subresource.is_empty() => {
+            let options = DeleteOptions::of(request)?;
+            let left = if options.is_unsafe() {
+                authz::admit_unsafe_delete(server, &request.user, target, &resource.named).await?;
+                place(name).delete_corrupt(&options).await?
+            } else {
+                place(name).delete(&options).await?
+            };
+            (200, left, Vec::new())
+        }
+        ("DELETE", None) => {
+            let options = DeleteOptions::of_collection(request)?;
+            let (objects, meta) = scope.list(request).await?;
+            for object in &objects {
+                let text = |field: &str| object["metadata"][field].as_str().map(String::from);
+                let (namespace, name) = (text("namespace"), text("name").unwrap_or_default());
+                let place = Place {
+                    server,
+                    resource,
+                    namespace: namespace.as_deref(),
+                    name: &name,
+                    subresource,
+                };
+                place.delete(&options).await?;
+            }
+            return Ok((200, listed(server, request, resource, &objects, meta), Vec::new()));
+        }
+        _ => return Err(method_not_allowed()),
+    };
+    if subresource.is_empty() && matches!(request.method.as_str(), "POST" | "PUT" | "PATCH") {
+        warnings.extend(left_out::warnings(resource, &object));
+    }
+    Ok((status, shown(server, request, resource, object), warnings))
+}
+
+/// The revision that a list must not be older than, if there is none yet.
+fn still_to_come(request: &Request, meta: &Value) -> Option<u64> {
+    let wanted = request.query("resourceVersion")?.parse::<u64>().ok()?;
+    let now = meta["resourceVersion"].as_str()?.parse::<u64>().ok()?;
+    let waits = request.query("resourceVersionMatch") != Some("Exact");
+    (waits && wanted > now).then_some(wanted)
+}
+
+/// Nobody has written so much: whoever asks waits in vain (`storage/cacher`). Left out: that it comes meanwhile.
+async fn late(server: &Server, request: &Request, wanted: u64, meta: &Value) -> Outcome<Answer> {
+    let asked = request.query("timeout").and_then(|text| golang::duration::parse_ns(text).ok());
+    let patience_us = asked.and_then(|ns| u64::try_from(ns / 1_000).ok()).unwrap_or(u64::MAX);
+    server.kernel.sleep_us(patience_us.min(PATIENCE_US)).await;
+    let now = meta["resourceVersion"].as_str().unwrap_or_default();
+    let text = format!("Too large resource version: {wanted}, current: {now}");
+    if patience_us >= PATIENCE_US {
+        return Err(Status::new(504, "Timeout", text));
+    }
+    // This one does not say what it is, and no client understands it.
+    let text = "Timeout: request did not complete within the allotted timeout";
+    let status = Object::new()
+        .raw("metadata", "{}")
+        .string("status", "Failure")
+        .string("message", text)
+        .string("reason", "Timeout")
+        .number_or_none("code", 504);
+    Ok((504, status.end(), Vec::new()))
+}
+
+/// One object, or a table with one row.
+pub(crate) fn shown(
+    server: &Server,
+    request: &Request,
+    resource: &Resource,
+    object: Value,
+) -> String {
+    let is_scale = object["kind"] == "Scale";
+    let is_own = object["kind"] == resource.named.kind.as_str();
+    match wants_table(request).filter(|_| is_own || is_scale) {
+        Some(include) if is_scale => {
+            let meta =
+                serde_json::json!({ "resourceVersion": object["metadata"]["resourceVersion"] });
+            compact(&table(&Resource::of_scales(), &[object], meta, include, &server.kernel))
+        }
+        Some(include) => {
+            let meta =
+                serde_json::json!({ "resourceVersion": object["metadata"]["resourceVersion"] });
+            compact(&table(resource, &[object], meta, include, &server.kernel))
+        }
+        None if object["kind"] == "Status" => success_text(&object),
+        None if object["kind"] == "Scale" => scale_text(&object),
+        None => compact(&object),
+    }
+}
+
+/// A usual deletion names no code.
+fn success_text(object: &Value) -> String {
+    let code = object["code"].as_u64().and_then(|code| code.try_into().ok()).unwrap_or(0);
+    status_text(&Status { details: object.get("details").cloned(), ..Status::new(code, "", "") })
+}
+
+/// `Scale` in the order of its struct.
+fn scale_text(scale: &Value) -> String {
+    let mut meta = Object::new();
+    for name in ["name", "namespace", "uid", "resourceVersion", "creationTimestamp"] {
+        if let Some(value) = scale["metadata"].get(name) {
+            meta = meta.raw(name, value);
+        }
+    }
+    let status = Object::new()
+        .raw("replicas", &scale["status"]["replicas"])
+        .string_or_none("selector", scale["status"]["selector"].as_str().unwrap_or_default());
+    Object::new()
+        .string("kind", "Scale")
+        .string("apiVersion", "autoscaling/v1")
+        .raw("metadata", meta.end())
+        .raw("spec", &scale["spec"])
+        .raw("status", status.end())
+        .end()
+}
+
+pub(crate) fn listed(
+    server: &Server,
+    request: &Request,
+    resource: &Resource,
+    objects: &[Value],
+    meta: Value,
+) -> String {
+    match wants_table(request) {
+        Some(include) => compact(&list_table(resource, objects, meta, include, &server.kernel)),
+        None => {
+            let items = objects.iter().map(compact).collect();
+            list_text(&resource.api_version(), &resource.list_kind, &compact(&meta), items)
+        }
+    }
+}
+
+/// What the server tells of itself.
+fn own(server: &Server, request: &Request) -> Option<Response> {
+    let parts: Vec<&str> = request.path.trim_matches('/').split('/').collect();
+    let body = match parts[..] {
+        ["version"] => Object::new()
+            .string("major", "1")
+            .string("minor", "37")
+            .string("gitVersion", VERSION)
+            .string("platform", "linux/amd64")
+            .end(),
+        ["apis"] => Object::new()
+            .string("kind", "APIGroupList")
+            .string("apiVersion", "v1")
+            .raw(
+                "groups",
+                array(groups(server).iter().map(|(name, all)| group(name, all, false)).collect()),
+            )
+            .end(),
+        ["apis", name] => {
+            let groups = groups(server);
+            group(name, groups.get(name)?, true)
+        }
+        ["api"] if !server.registry.versions("", "pods").is_empty() => Object::new()
+            .string("kind", "APIVersions")
+            .raw("versions", array(vec![string("v1")]))
+            .raw("serverAddressByClientCIDRs", "[]")
+            .end(),
+        ["openapi", "v3"] => compact(&openapi::index(server)),
+        ["openapi", "v3", ref rest @ ..] => compact(&openapi::document(server, &rest.join("/"))?),
+        ["apis", in_group, version] => resource_list(server, in_group, version)?,
+        ["api", version] => resource_list(server, "", version)?,
+        _ => return None,
+    };
+    Some(json_body(200, body))
+}
+
+/// All that discovery tells: what is stored, and what is asked and forgotten.
+fn known(server: &Server) -> Vec<Rc<Resource>> {
+    let mut all = server.registry.all();
+    if !server.registry.versions("", "pods").is_empty() {
+        let others =
+            builtin().iter().filter(|it| it.directory.is_empty() || it.group == events::GROUP);
+        let others = others.filter(|it| it.kind != "ComponentStatus");
+        all.extend(others.map(|it| Rc::new(Resource::known(&server.prefix, it))));
+        all.sort_by_key(|it| (it.named.group.clone(), it.version.clone(), it.named.plural.clone()));
+    }
+    all
+}
+
+fn is(resource: &Resource, target: &Target) -> bool {
+    resource.named.group == target.group
+        && resource.version == target.version
+        && resource.named.plural == target.plural
+}
+
+/// The resources of a group in one version.
+fn resource_list(server: &Server, in_group: &str, version: &str) -> Option<String> {
+    let of = |it: &Rc<Resource>| it.named.group == in_group && it.version == version;
+    let all: Vec<_> = known(server).into_iter().filter(of).collect();
+    let list = Object::new()
+        .string("kind", "APIResourceList")
+        .string("apiVersion", "v1")
+        .string("groupVersion", &group_version(in_group, version))
+        .raw("resources", array(all.iter().flat_map(|resource| told(resource)).collect()));
+    (!all.is_empty()).then(|| list.end())
+}
+
+const VERSION: &str = "v1.37.2";
+/// How long a list waits for a revision.
+const PATIENCE_US: u64 = 3_000_000;
+
+/// Versions by group.
+fn groups(server: &Server) -> BTreeMap<String, Vec<String>> {
+    let mut groups: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    for resource in known(server) {
+        let versions = groups.entry(resource.named.group.clone()).or_default();
+        if !versions.contains(&resource.version) {
+            versions.push(resource.version.clone());
+        }
+    }
+    groups.remove("");
+    groups
+}
+
+fn group(name: &str, versions: &[String], is_alone: bool) -> String {
+    let version = |version: &String| {
+        Object::new()
+            .string("groupVersion", &format!("{name}/{version}"))
+            .string("version", version)
+            .end()
+    };
+    let own = match is_alone {
+        true => Object::new().string("kind", "APIGroup").string("apiVersion", "v1"),
+        false => Object::new(),
+    };
+    let first = versions.first().map(version).unwrap_or_default();
+    own.string("name", name)
+        .raw("versions", array(versions.iter().map(version).collect()))
+        .raw("preferredVersion", first)
+        .end()
+}
+
+/// A resource and its subresources, as discovery tells them.
+fn told(resource: &Resource) -> Vec<String> {
+    let Resource { named, .. } = resource;
+    let strings = |texts: &[&str]| array(texts.iter().map(|text| string(text)).collect());
+    let owned = |texts: &[String]| texts.iter().map(|text| string(text)).collect::<Vec<String>>();
+    let all = ["delete", "deletecollection", "get", "list", "patch", "create", "update", "watch"];
+    let verbs: &[&str] = match (named.kind.as_str(), resource.dir.is_empty()) {
+        ("ComponentStatus", _) => &["get", "list"],
+        (_, true) => &["create"],
+        _ => &all,
+    };
+    // What is not stored has no version there.
+    let version = match resource.dir.is_empty() {
+        true => String::new(),
+        false => proto::base64::encode_padded(&storage_version(resource).to_be_bytes()),
+    };
+    let mut told = vec![
+        Object::new()
+            .string("name", &named.plural)
+            .string("singularName", &resource.singular)
+            .raw("namespaced", resource.is_namespaced)
+            .string("kind", &named.kind)
+            .raw("verbs", strings(verbs))
+            .array_or_none("shortNames", owned(&resource.short_names))
+            .array_or_none("categories", owned(&resource.categories))
+            .string_or_none("storageVersionHash", &version)
+            .end(),
+    ];
+    let sub = |name: &str| {
+        Object::new()
+            .string("name", &format!("{}/{name}", named.plural))
+            .string("singularName", "")
+            .raw("namespaced", resource.is_namespaced)
+    };
+    let verbs = strings(&["get", "patch", "update"]);
+    if named.kind == "Pod" {
+        let get = strings(&["create", "get"]);
+        for (name, kind, verbs) in [
+            ("attach", "PodAttachOptions", &get),
+            ("binding", "Binding", &strings(&["create"])),
+            ("eviction", "Eviction", &strings(&["create"])),
+            ("exec", "PodExecOptions", &get),
+            ("log", "Pod", &strings(&["get"])),
+        ] {
+            let row = match name {
+                "eviction" => sub(name).string("group", "policy").string("version", "v1"),
+                _ => sub(name),
+            };
+            told.push(row.string("kind", kind).raw("verbs", verbs).end());
+        }
+    }
+    if named.kind == "CertificateSigningRequest" {
+        let verbs = strings(&["get", "patch", "update"]);
+        told.push(sub("approval").string("kind", &named.kind).raw("verbs", verbs).end());
+    }
+    if named.kind == "ServiceAccount" {
+        let token = sub("token").string("group", "authentication.k8s.io").string("version", "v1");
+        told.push(token.string("kind", "TokenRequest").raw("verbs", strings(&["create"])).end());
+    }
+    if resource.has_status {
+        told.push(sub("status").string("kind", &named.kind).raw("verbs", &verbs).end());
+    }
+    if resource.scale.is_some() {
+        let scale = sub("scale").string("group", "autoscaling").string("version", "v1");
+        told.push(scale.string("kind", "Scale").raw("verbs", &verbs).end());
+    }
+    told
+}
+
+/// `discovery.StorageVersionHash`: the first eight bytes of a SHA-256 over group, version and kind.
+fn storage_version(resource: &Resource) -> u64 {
+    let Resource { named, version, .. } = resource;
+    let digest = Sha256::digest(format!("{}/{version}/{}", named.group, named.kind));
+    digest.iter().take(8).fold(0, |number, byte| number << 8 | u64::from(*byte))
+}

@@ -1,0 +1,60 @@
+//! What a real API server has written, for tests; it lies beside the repository and may be missing.
+
+#![allow(clippy::disallowed_methods)] // a test reads its tables from real files
+
+use apimachinery::{Value, protobuf};
+use proto::base64::decode_padded;
+
+/// A file of the shared folder.
+pub(crate) fn file(name: &str) -> Option<String> {
+    let path = format!("{}/../../../../shared/external/{name}", env!("CARGO_MANIFEST_DIR"));
+    let text = std::fs::read_to_string(path).ok();
+    if text.is_none() {
+        println!("skipped: ../shared/external/{name} is not there");
+    }
+    text
+}
+
+/// Built-in objects of a whole cluster, by key, without a volume that only one vendor's server adds.
+pub(crate) fn objects() -> Vec<(String, Value)> {
+    let text = file("registry-dump.jsonl").unwrap_or_default();
+    let row = |line: &str| {
+        let row: Value = serde_json::from_str(line).expect("rows are JSON");
+        let text = |name: &str| row[name].as_str().expect("rows have texts").to_string();
+        let value = decode_padded(&text("value_b64")).expect("rows are base64");
+        let mut object = protobuf::decode(&value).ok()?;
+        let volumes = object["spec"].get_mut("volumes").and_then(Value::as_array_mut);
+        for volume in volumes.into_iter().flatten() {
+            if let Some(sources) =
+                volume.pointer_mut("/projected/sources").and_then(Value::as_array_mut)
+            {
+                sources.retain(|source| source["configMap"]["name"] != "openshift-service-ca.crt");
+            }
+        }
+        Some((text("key"), object))
+    };
+    text.lines().filter_map(row).collect()
+}
+
+/// What is at other places in two objects than in the other: path, real value, own value. Times, numbers of versions
+/// and who has written what are passed over.
+pub(crate) fn differences(real: &Value, own: &Value, path: &str, found: &mut Vec<String>) {
+    const PASSING: [&str; 5] =
+        ["creationTimestamp", "uid", "time", "lastTransitionTime", "resourceVersion"];
+    match (real, own) {
+        (Value::Object(one), Value::Object(other)) => {
+            let names: std::collections::BTreeSet<&String> =
+                one.keys().chain(other.keys()).collect();
+            for name in names.into_iter().filter(|name| !PASSING.contains(&name.as_str())) {
+                differences(&real[name], &own[name], &format!("{path}.{name}"), found);
+            }
+        }
+        (Value::Array(one), Value::Array(other)) if one.len() == other.len() => {
+            for (at, (one, other)) in one.iter().zip(other).enumerate() {
+                differences(one, other, &format!("{path}[{at}]"), found);
+            }
+        }
+        _ if real == own => {}
+        _ => found.push(format!("{path} : {real} is {own}")),
+    }
+}

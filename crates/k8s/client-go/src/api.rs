@@ -1,0 +1,198 @@
+//! The API server as its own programs see it: plain requests, and watches.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use apimachinery::Value;
+use apimachinery::json::compact;
+use apimachinery::status::Status;
+use bytes::Bytes;
+use certs::{DialError, Peer};
+use executor::TaskId;
+use posix::{CallResult, Kernel, Stream};
+use prost::Message;
+use proto::Metadata;
+use proto::http::{Header, METHOD, Request, Response};
+
+use crate::events::Queue;
+use crate::kubeconfig::Config;
+use crate::line::{LOST, Line};
+
+pub struct Api {
+    pub kernel: Rc<dyn Kernel>,
+    server: Rc<Server>,
+    /// The program that asks, as it names itself in requests.
+    agent: String,
+    /// What the program says of objects.
+    pub(crate) events: Rc<Queue>,
+    /// The first refusal since somebody has asked for it: others may only follow from it.
+    refused: RefCell<Option<Status>>,
+}
+
+/// One connection for all who ask on behalf of a program.
+struct Server {
+    kernel: Rc<dyn Kernel>,
+    line: Rc<Line>,
+    /// Watches over it.
+    task: TaskId,
+    token: String,
+}
+
+impl Drop for Server {
+    fn drop(&mut self) {
+        self.kernel.executor().kill(self.task);
+    }
+}
+
+/// The events of a watch.
+pub(crate) struct Events {
+    server: Rc<Server>,
+    stream: Box<dyn Stream>,
+}
+
+impl Events {
+    /// The next piece, or how it has ended.
+    pub(crate) async fn next(&self) -> Result<Bytes, CallResult> {
+        let heard = self.server.line.hear(&*self.server.kernel, self.stream.next()).await;
+        heard.unwrap_or(Err(CallResult::ConnectionLost))
+    }
+}
+
+/// What Go's server says to a client that speaks no TLS where it is to be spoken.
+const WANTS_TLS: &[u8] = b"Client sent an HTTP request to an HTTPS server.";
+
+impl Api {
+    /// As that program.
+    pub fn new(kernel: Rc<dyn Kernel>, config: &Config, program: &str) -> Api {
+        // A server without a certificate serves all the same in the lab.
+        let peer = Peer::new(&config.address, config.tls.clone()).or_plain();
+        let line = Rc::new(Line::new(peer, kernel.now_us()));
+        let task = kernel.executor().spawn(line.clone().watch_over(kernel.clone()));
+        let token = config.token.clone();
+        let server = Rc::new(Server { kernel: kernel.clone(), line, task, token });
+        let agent = format!("{program}/v1.37.2 (linux/amd64) kubernetes/unknown");
+        Api { kernel, server, agent, events: Rc::default(), refused: RefCell::default() }
+    }
+
+    /// The same server, asked by a part of that program, such as `replicaset-controller`.
+    pub fn by(&self, part: &str) -> Api {
+        let agent = format!("{}/{part}", self.agent);
+        Api { agent, events: self.events.clone(), ..self.apart() }
+    }
+
+    /// The same for work that does not keep the program's events alive.
+    pub(crate) fn apart(&self) -> Api {
+        let (kernel, server, agent) =
+            (self.kernel.clone(), self.server.clone(), self.agent.clone());
+        Api { kernel, server, agent, events: Rc::default(), refused: RefCell::default() }
+    }
+
+    /// What was refused since this was last asked. Whoever only came too late, or reached nobody, was not refused.
+    pub fn refusal(&self) -> Option<Status> {
+        self.refused.take()
+    }
+
+    /// Of what a request asks for, as an error names it.
+    pub fn url(&self, target: &str) -> String {
+        format!("https://{}{target}", self.server.line.peer.host)
+    }
+
+    fn message(&self, method: &str, target: &str, kind: &str, body: Bytes) -> Bytes {
+        let mut headers = vec![
+            Header::new("User-Agent", self.agent.clone()),
+            Header::new("Accept", "application/json"),
+            Header::new("Content-Type", kind),
+        ];
+        if !self.server.token.is_empty() {
+            headers.push(Header::new("Authorization", format!("Bearer {}", self.server.token)));
+        }
+        Request { method: method.into(), target: target.into(), headers, body }
+            .encode_to_vec()
+            .into()
+    }
+
+    async fn send(
+        &self,
+        method: &str,
+        target: &str,
+        kind: &str,
+        body: Option<&Value>,
+    ) -> Result<Value, Status> {
+        let body = body.map(|body| Bytes::from(compact(body))).unwrap_or_default();
+        let message = self.message(method, target, kind, body);
+        let response = match self.exchange(message.clone()).await? {
+            // It has been started anew, with a certificate.
+            response if response.status == 400 && response.body.starts_with(WANTS_TLS) => {
+                self.server.line.peer.forget();
+                self.exchange(message).await?
+            }
+            response => response,
+        };
+        let body: Value = serde_json::from_slice(&response.body).unwrap_or_default();
+        match response.status {
+            200..300 => Ok(body),
+            code => {
+                let status = Status::from_json(&body).unwrap_or_else(|| {
+                    Status::new(code.try_into().unwrap_or(500), "", "the server has refused")
+                });
+                if ![404, 409].contains(&status.code) {
+                    self.refused.borrow_mut().get_or_insert_with(|| status.clone());
+                }
+                Err(status)
+            }
+        }
+    }
+
+    async fn exchange(&self, message: Bytes) -> Result<Response, Status> {
+        let gone = |why: String| Status::new(503, "ServiceUnavailable", why);
+        let (line, metadata) = (&self.server.line, Metadata::default());
+        let call = line.peer.call(&*self.kernel, METHOD, &metadata, message);
+        let answer = line.hear(&*self.kernel, call).await.ok_or_else(|| gone(LOST.into()))?;
+        match answer.map_err(|why| gone(why.to_string()))? {
+            CallResult::Reply(Ok(bytes)) => Response::decode(bytes).map_err(|_| gone("EOF".into())),
+            _ => Err(gone("EOF".into())),
+        }
+    }
+
+    pub async fn get(&self, target: &str) -> Result<Value, Status> {
+        self.send("GET", target, "application/json", None).await
+    }
+
+    pub async fn create(&self, target: &str, object: &Value) -> Result<Value, Status> {
+        self.send("POST", target, "application/json", Some(object)).await
+    }
+
+    pub async fn replace(&self, target: &str, object: &Value) -> Result<Value, Status> {
+        self.send("PUT", target, "application/json", Some(object)).await
+    }
+
+    pub async fn merge(&self, target: &str, patch: &Value) -> Result<Value, Status> {
+        self.send("PATCH", target, "application/merge-patch+json", Some(patch)).await
+    }
+
+    /// The part of an object that is the caller's.
+    pub async fn apply(&self, target: &str, part: &Value) -> Result<Value, Status> {
+        self.send("PATCH", target, "application/apply-patch+yaml", Some(part)).await
+    }
+
+    pub async fn delete(&self, target: &str, options: &Value) -> Result<Value, Status> {
+        self.send("DELETE", target, "application/json", Some(options)).await
+    }
+
+    /// Makes a connection, unless there is one.
+    pub(crate) async fn connect(&self) -> Result<(), DialError> {
+        self.server.line.peer.connect(&*self.kernel).await
+    }
+
+    /// That connection is no good any more.
+    pub(crate) fn forget(&self) {
+        self.server.line.peer.forget();
+    }
+
+    /// Events, a line each, behind the answer's head. It goes by the connection that an earlier request has made.
+    pub(crate) fn watch(&self, target: &str) -> Events {
+        let stream = self.server.line.peer.open(&*self.kernel, METHOD, Metadata::default());
+        stream.send(self.message("GET", target, "application/json", Bytes::new()));
+        Events { server: self.server.clone(), stream }
+    }
+}

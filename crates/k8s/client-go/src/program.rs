@@ -1,0 +1,126 @@
+//! What these programs share: flags, and a loop that looks again whenever something has changed.
+
+use std::pin::pin;
+use std::rc::Rc;
+use std::task::Poll;
+
+use executor::TaskId;
+use posix::{Bell, Exit, Kernel, Process};
+
+use crate::api::Api;
+use crate::kubeconfig::Config;
+use crate::store::Store;
+
+/// What a program was told, without the dashes.
+pub struct Flags(Vec<(String, String)>);
+
+impl Flags {
+    /// Those of a program that has read them itself.
+    pub fn new(flags: &[(&str, &str)]) -> Flags {
+        let given = flags.iter().filter(|(_, value)| !value.is_empty());
+        Flags(given.map(|(name, value)| ((*name).into(), (*value).into())).collect())
+    }
+
+    /// What a program was started with. An unknown flag ends it; known ones that end with a dash change nothing here,
+    /// which is said.
+    pub async fn read(process: &Process, known: &[&str]) -> Result<Flags, Exit> {
+        let (mut flags, mut idle, words) = (Vec::new(), Vec::new(), process.texts());
+        let mut words = words.iter();
+        while let Some(word) = words.next() {
+            let flag = word.strip_prefix("--").unwrap_or_default();
+            let (name, value) =
+                flag.split_once('=').map_or((flag, None), |(name, value)| (name, Some(value)));
+            let own =
+                known.iter().find(|own| !name.is_empty() && own.trim_end_matches('-') == name);
+            let Some(own) = own else {
+                process.err(format!("Error: {word} is not in this lab\n")).await?;
+                return Err(Exit(1));
+            };
+            let value = value.map(String::from).or_else(|| words.next().cloned());
+            match own.ends_with('-') {
+                true => idle.push(format!("--{name}")),
+                false => flags.push((name.to_string(), value.unwrap_or_default())),
+            }
+        }
+        if !idle.is_empty() {
+            let verb = if idle.len() == 1 { "changes" } else { "change" };
+            process.err(format!("{} {verb} nothing in this lab\n", idle.join(", "))).await?;
+        }
+        Ok(Flags(flags))
+    }
+
+    pub fn get(&self, name: &str) -> Option<&str> {
+        self.0.iter().rev().find(|(own, _)| own == name).map(|(_, value)| value.as_str())
+    }
+
+    /// Where the API server is, and who asks: what the kubeconfig says, and `--master`. One that does not hold
+    /// together ends the program.
+    pub async fn server(&self, process: &Process) -> Result<Config, Exit> {
+        let (file, master) = (self.get("kubeconfig"), self.get("master"));
+        let config = Config::read(process, file.unwrap_or_default(), master.unwrap_or_default());
+        match config {
+            Ok(config) => Ok(config),
+            Err(why) => {
+                let (wall_us, pid) = (process.kernel.wall_us(), process.proc.pid);
+                process.err(golang::klog::command_failed(wall_us, pid, &why)).await?;
+                Err(Exit(1))
+            }
+        }
+    }
+}
+
+/// Work that goes on until this is dropped.
+pub struct Running {
+    kernel: Rc<dyn Kernel>,
+    tasks: Vec<TaskId>,
+}
+
+impl Running {
+    pub fn new(kernel: Rc<dyn Kernel>) -> Running {
+        Running { kernel, tasks: Vec::new() }
+    }
+
+    pub fn add(&mut self, work: impl Future<Output = ()> + 'static) {
+        self.tasks.push(self.kernel.spawn(work));
+    }
+}
+
+impl Drop for Running {
+    fn drop(&mut self) {
+        self.tasks.iter().for_each(|task| self.kernel.executor().kill(*task));
+    }
+}
+
+/// Stores that are followed until this is dropped.
+pub struct Followed {
+    _work: Running,
+}
+
+impl Followed {
+    pub fn new(api: &Rc<Api>, stores: &[&Rc<Store>]) -> Followed {
+        let mut work = Running::new(api.kernel.clone());
+        stores.iter().for_each(|store| work.add((*store).clone().follow(api.clone())));
+        Followed { _work: work }
+    }
+}
+
+/// What comes of it in that time, if anything does.
+pub async fn within<T>(
+    kernel: &dyn Kernel,
+    limit_us: u64,
+    work: impl Future<Output = T>,
+) -> Option<T> {
+    let (mut work, mut late) = (pin!(work), pin!(kernel.sleep_us(limit_us)));
+    std::future::poll_fn(|cx| match work.as_mut().poll(cx) {
+        Poll::Pending => late.as_mut().poll(cx).map(|()| None),
+        Poll::Ready(done) => Poll::Ready(Some(done)),
+    })
+    .await
+}
+
+/// Resolves once all of them are known.
+pub async fn ready(bell: &Bell, stores: &[&Rc<Store>]) {
+    while !stores.iter().all(|store| store.is_ready()) {
+        bell.next().await;
+    }
+}

@@ -1,0 +1,225 @@
+//! What `describe` says about the objects of a small world.
+
+use std::task::{Context, Poll, Waker};
+
+use apimachinery::status::Status;
+use apimachinery::{Value, resources};
+use serde_json::json;
+
+use super::{compare, recordings, words};
+use crate::client::{Api, Failure};
+use crate::describe::Describer;
+
+/// Objects as a server would give them out. Selectors know `=` and `!=`.
+struct World(Vec<Value>);
+
+fn at<'v>(object: &'v Value, path: &str) -> &'v str {
+    path.split('.').fold(object, |value, field| &value[field]).as_str().unwrap_or_default()
+}
+
+fn unescaped(text: &str) -> String {
+    ["%3D=", "%2C,", "%2F/", "%21!"]
+        .iter()
+        .fold(text.to_string(), |text, pair| text.replace(&pair[..3], &pair[3..]))
+}
+
+impl World {
+    /// The objects of a list, in the order in which a server sends their fields.
+    fn read(text: &str) -> World {
+        let mut list: Value = serde_json::from_str(text).expect("is JSON");
+        list.sort_all_objects();
+        World(list["items"].as_array().expect("is a list").clone())
+    }
+
+    fn answer(&self, path: &str) -> Result<Value, Failure> {
+        let (path, query) = path.split_once('?').unwrap_or((path, ""));
+        let mut parts: Vec<&str> = path.split('/').skip(1).collect();
+        parts.drain(..if parts[0] == "api" { 2 } else { 3 });
+        let namespace = match parts[..] {
+            ["namespaces", namespace, _, ..] => {
+                parts.drain(..2);
+                namespace
+            }
+            _ => "",
+        };
+        let (resource, name) = (parts[0], parts.get(1).copied());
+        let known = resources::builtin().iter().find(|known| known.plural == resource);
+        let kind = known.map_or("", |known| &known.kind);
+        let fits = |object: &&Value| {
+            let terms = query.split('&').filter_map(|part| part.split_once('='));
+            object["kind"] == kind
+                && (namespace.is_empty() || at(object, "metadata.namespace") == namespace)
+                && name.is_none_or(|name| at(object, "metadata.name") == name)
+                && terms.filter(|(key, _)| key.ends_with("Selector")).all(|(key, terms)| {
+                    unescaped(terms).split(',').all(|term| {
+                        let (field, wanted) = term.split_once('=').unwrap_or((term, ""));
+                        let is_not = field.ends_with('!');
+                        let field = field.trim_end_matches('!');
+                        let value = match key {
+                            "labelSelector" => object["metadata"]["labels"][field].as_str(),
+                            _ => Some(at(object, field)),
+                        };
+                        (value == Some(wanted)) != is_not
+                    })
+                })
+        };
+        let mut found = self.0.iter().filter(fits);
+        match (name, found.next()) {
+            (None, first) => {
+                let items: Vec<&Value> = first.into_iter().chain(found).collect();
+                Ok(serde_json::json!({"items": items}))
+            }
+            (Some(_), Some(object)) => Ok(object.clone()),
+            (Some(name), None) => {
+                let full = known.map_or(resource.to_string(), |known| known.qualified());
+                let why = format!("{full} \"{name}\" not found");
+                Err(Failure::Status(Status::new(404, "NotFound", why)))
+            }
+        }
+    }
+}
+
+impl Api for World {
+    fn get<'a>(&'a self, path: &'a str) -> posix::LocalFuture<'a, Result<Value, Failure>> {
+        Box::pin(std::future::ready(self.answer(path)))
+    }
+}
+
+/// The object that a command such as `describe svc web` is about.
+fn find<'w>(world: &'w World, words: &[String]) -> Option<&'w Value> {
+    let [resource, name, ..] = words else { return None };
+    let kind = match &resource[..] {
+        "cm" => "ConfigMap",
+        "lease" => "Lease",
+        "deployment" | "deploy" => "Deployment",
+        "node" => "Node",
+        "ns" => "Namespace",
+        "pod" => "Pod",
+        "rs" => "ReplicaSet",
+        "secret" => "Secret",
+        "svc" => "Service",
+        _ => return None,
+    };
+    world.0.iter().find(|object| object["kind"] == kind && at(object, "metadata.name") == name)
+}
+
+fn describe(world: &World, object: &Value, now_s: i64) -> String {
+    let describer = Describer { api: world, now_s, shows_events: true, chunk_size: 500 };
+    let mut text = Box::pin(describer.describe(object));
+    match text.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
+        Poll::Ready(text) => text.expect("can be described"),
+        Poll::Pending => panic!("the world answers at once"),
+    }
+}
+
+#[test]
+fn a_workload_is_described_as_recorded() {
+    let mut world = World(Vec::new());
+    let mut count = 0;
+    for recorded in recordings("describe/workload.trycmd") {
+        if !recorded.input.is_empty() {
+            world = World::read(&recorded.input);
+        }
+        let words = words(&recorded.command).unwrap_or_default();
+        let Some(object) = words.get(2..).and_then(|words| find(&world, words)) else { continue };
+        let text = describe(&world, object, 1_791_000_000);
+        compare(&recorded.command, &text, &recorded.output);
+        count += 1;
+    }
+    println!("{count} descriptions are the same");
+}
+
+/// The texts are kubectl 1.36's; 1.37 says more about probes.
+#[test]
+#[expect(clippy::disallowed_methods, reason = "recordings lie on the disk of whoever tests")]
+fn a_cluster_is_described_as_in_the_transcript() {
+    let path =
+        concat!(env!("CARGO_MANIFEST_DIR"), "/../../../../shared/external/golden/kubectl-1.36.txt");
+    let Ok(transcript) = std::fs::read_to_string(path) else {
+        println!("skipped: {path} is not there");
+        return;
+    };
+    let world = World::read(include_str!("../../tests/fixtures/cluster-1.36.json"));
+    let mut count = 0;
+    for part in transcript.split("\n$ kubectl describe ").skip(1) {
+        let (command, rest) = part.split_once('\n').expect("is a line");
+        let words: Vec<String> = command.split(' ').map(Into::into).collect();
+        let Some(object) = find(&world, &words) else { continue };
+        let expected = rest.split("\n\n$ ").next().unwrap_or_default();
+        let expected = expected.replace('#', "").replace("success=", "successThreshold=");
+        let expected = expected.replace("failure=", "failureThreshold=");
+        // 1.37 does not say either whether information about the pod is optional.
+        let own = "    DownwardAPI:             true\n";
+        let expected = expected.replace(&format!("{own}    Optional:                false\n"), own);
+        // 2026-11-21T01:23:53Z
+        let text = describe(&world, object, 1_795_224_233);
+        let lines = if command.contains("| head") { expected.lines().count() } else { usize::MAX };
+        let text: Vec<&str> = text.lines().take(lines).collect();
+        compare(command, &text.join("\n"), &expected);
+        count += 1;
+    }
+    println!("{count} descriptions are the same");
+}
+
+/// Recorded with kubectl 1.37.2 and a small server that gives out the same objects.
+#[test]
+fn all_kinds_are_described_as_recorded() {
+    let world = World::read(include_str!("../../tests/fixtures/kinds.json"));
+    let recorded = format!("\n{}", include_str!("../../tests/fixtures/kinds.txt"));
+    for part in recorded.split("\n$ ").skip(1) {
+        let (title, expected) = part.split_once('\n').expect("is a line");
+        let (kind, name) = title.split_once(' ').expect("are two words");
+        let is_meant =
+            |object: &&Value| object["kind"] == kind && at(object, "metadata.name") == name;
+        let object = world.0.iter().find(is_meant).expect("is there");
+        // 2026-12-23T23:41:00Z
+        let text = describe(&world, object, 1_798_069_260);
+        compare(title, text.trim_end(), expected.trim_end());
+    }
+}
+
+/// Every field of every object once holds what does not belong there.
+#[test]
+fn objects_of_any_shape_are_described() {
+    let odd = [json!(3), json!("é".repeat(200)), json!([3]), json!({"a": [null]}), json!(null)];
+    let world = World::read(include_str!("../../tests/fixtures/kinds.json"));
+    let mut count = 0;
+    for object in &world.0 {
+        let mut paths = Vec::new();
+        places(object, String::new(), &mut paths);
+        for path in
+            paths.iter().filter(|path| !["/kind", "/apiVersion"].contains(&&path[..])).step_by(3)
+        {
+            let mut changed = object.clone();
+            *changed.pointer_mut(path).expect("is there") = odd[count % odd.len()].clone();
+            let own = [changed.clone()];
+            let world = World(own.into_iter().chain(world.0.iter().cloned()).collect());
+            let describer =
+                Describer { api: &world, now_s: 0, shows_events: true, chunk_size: 500 };
+            let mut text = Box::pin(describer.describe(&changed));
+            assert!(text.as_mut().poll(&mut Context::from_waker(Waker::noop())).is_ready());
+            count += 1;
+        }
+    }
+    println!("{count} objects are described");
+}
+
+fn places(value: &Value, path: String, found: &mut Vec<String>) {
+    let escaped = |name: &str| name.replace('~', "~0").replace('/', "~1");
+    match value {
+        Value::Object(fields) => {
+            for (name, value) in fields {
+                places(value, format!("{path}/{}", escaped(name)), found);
+            }
+        }
+        Value::Array(items) => {
+            for (at, value) in items.iter().enumerate() {
+                places(value, format!("{path}/{at}"), found);
+            }
+        }
+        _ => {}
+    }
+    if !path.is_empty() {
+        found.push(path);
+    }
+}

@@ -1,0 +1,96 @@
+//! Recordings of the real kubectl as tests: the commands of `conformance/public-kube`, which lies beside the
+//! repository's folder on machines that have it. Elsewhere these tests say so and pass.
+
+mod describe;
+mod generate;
+mod whole;
+
+use std::collections::BTreeMap;
+
+/// A command and what the real one answered.
+struct Recorded {
+    command: String,
+    /// Lines of a here-document, if it reads one.
+    input: String,
+    output: String,
+}
+
+/// The commands of a file, or none where there are no recordings.
+#[expect(clippy::disallowed_methods, reason = "recordings lie on the disk of whoever tests")]
+fn recordings(path: &str) -> Vec<Recorded> {
+    let folder =
+        concat!(env!("CARGO_MANIFEST_DIR"), "/../../../../shared/conformance/public-kube/");
+    match std::fs::read_to_string(format!("{folder}{path}")) {
+        Ok(text) => parse(&text),
+        Err(_) => {
+            println!("no recordings at {folder}: {path} is not compared");
+            Vec::new()
+        }
+    }
+}
+
+fn parse(text: &str) -> Vec<Recorded> {
+    let mut all: Vec<Recorded> = Vec::new();
+    let blocks = text.split("```console\n").skip(1);
+    for block in blocks.filter_map(|block| block.split("\n```").next()) {
+        for command in format!("\n{block}\n").split("\n$ ").skip(1) {
+            let (first, rest) = command.split_once('\n').unwrap_or((command, ""));
+            let input: String = rest
+                .lines()
+                .map_while(|line| line.strip_prefix("> "))
+                .filter(|line| *line != "E")
+                .map(|line| format!("{line}\n"))
+                .collect();
+            let output = rest.lines().skip_while(|line| line.starts_with("> "));
+            let output: String = output
+                .filter(|line| !line.starts_with("? "))
+                .map(|line| format!("{line}\n"))
+                .collect();
+            // One empty line ends every output.
+            let output =
+                output.strip_suffix("\n\n").map_or(output.clone(), |text| format!("{text}\n"));
+            all.push(Recorded { command: first.into(), input, output });
+        }
+    }
+    all
+}
+
+/// The words of a simple command as a shell parts them; none for one with pipes and the like.
+fn words(command: &str) -> Option<Vec<String>> {
+    let mut words = Vec::new();
+    let (mut word, mut quote) = (None::<String>, None);
+    for letter in command.chars() {
+        match (letter, quote) {
+            ('\'' | '"', None) => {
+                quote = Some(letter);
+                word.get_or_insert_default();
+            }
+            (_, Some(mark)) if mark == letter => quote = None,
+            ('|' | ';' | '>' | '<' | '&' | '$', None) => return None,
+            (' ', None) => words.extend(word.take()),
+            _ => word.get_or_insert_default().push(letter),
+        }
+    }
+    words.extend(word);
+    Some(words)
+}
+
+/// Fails with both texts where they differ; `[..]` stands for anything in a line.
+fn compare(command: &str, output: &str, expected: &str) {
+    let (mut lines, mut wanted) = (output.lines(), expected.lines());
+    loop {
+        let (line, want) = (lines.next(), wanted.next());
+        let is_same = match (line, want) {
+            (None, None) => return,
+            (Some(line), Some(want)) => match want.split_once("[..]") {
+                Some((start, end)) => line.starts_with(start) && line.ends_with(end),
+                None => line == want,
+            },
+            _ => false,
+        };
+        assert!(is_same, "{command}\n{line:?}\n{want:?}\n\n{output}");
+    }
+}
+
+/// Files by their paths.
+type Files = BTreeMap<&'static str, &'static [u8]>;

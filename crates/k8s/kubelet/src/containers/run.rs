@@ -1,0 +1,235 @@
+//! How a container comes to run, and how somebody runs something beside it.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use executor::pipe;
+use posix::{
+    Env, Fd, Io, Kernel, Mount, Proc, Process, ProgramFile, Root, USUAL_PATH, User, Watch, path,
+};
+
+use super::images::Holds;
+use super::{Container, ROOTS, Runtime, State, Wish, log, new_id};
+
+const PIPE_BYTES: usize = 64 << 10;
+/// What every container has of its machine.
+const SHARED: [&str; 1] = ["/dev"];
+const FOLDERS: &str = "/etc /home /opt /root /run /srv /tmp /usr/bin /usr/local/bin /usr/sbin /var/lib /var/log /var/tmp";
+const RUN_MODE: u32 = 0o755;
+/// What runc says that it could not start ends so.
+const NOT_STARTED: i32 = 128;
+
+/// There is no such program in the container.
+pub(crate) struct NotFound(String);
+
+impl NotFound {
+    /// As runc says it.
+    pub(crate) fn text(&self) -> String {
+        let word = &self.0;
+        match word.contains('/') {
+            true => format!("exec: \"{word}\": stat {word}: no such file or directory"),
+            false => format!("exec: \"{word}\": executable file not found in $PATH"),
+        }
+    }
+}
+
+/// Starts a container. One whose program is not there has ended at once.
+pub(crate) fn start(kernel: &Rc<dyn Kernel>, runtime: &Rc<Runtime>, wish: Wish) -> Rc<Container> {
+    let id = new_id(&**kernel);
+    let root = Rc::new(root(&**kernel, &id, &wish));
+    let pod = &wish.pod;
+    let folder = format!("/var/log/pods/{}_{}_{}/{}", pod.namespace, pod.name, pod.uid, wish.name);
+    let log = format!("{folder}/{}.log", wish.attempt);
+    let files = kernel.files();
+    let _ = files.make_dirs(folder.as_bytes(), User::ROOT);
+    let _ = files.make_dirs(b"/var/log/containers", User::ROOT);
+    let link = format!("/var/log/containers/{}_{}_{}-{id}.log", pod.name, pod.namespace, wish.name);
+    let _ = files.make_link(link.as_bytes(), log.as_bytes(), User::ROOT);
+    let proc = kernel.add_process(1, None);
+    let mut container = Container {
+        id,
+        root,
+        pid: proc.pid,
+        log: log.as_str().into(),
+        started_us: kernel.wall_us(),
+        state: RefCell::new(State::Running),
+        wish,
+    };
+    let words = container.wish.words.clone();
+    let running = match inside(kernel, &container, &words, proc) {
+        Err(missing) => {
+            let message = format!(
+                "failed to create containerd task: failed to create shim task: OCI runtime create failed: runc create \
+                 failed: unable to start container process: error during container init: {}",
+                missing.text()
+            );
+            let (why, finished_us) = ("StartError", kernel.wall_us());
+            *container.state.get_mut() =
+                State::Exited { code: NOT_STARTED, finished_us, why, message };
+            None
+        }
+        Ok(process) => Some(process),
+    };
+    let container = Rc::new(container);
+    runtime.containers.borrow_mut().push(container.clone());
+    if let Some(process) = running {
+        follow(kernel, runtime, &container, process);
+    }
+    runtime.bell.ring();
+    container
+}
+
+/// Lets it run, and writes down what it says and how it ends.
+fn follow(
+    kernel: &Rc<dyn Kernel>,
+    runtime: &Rc<Runtime>,
+    container: &Rc<Container>,
+    mut process: Process,
+) {
+    let Ok(posix::Kind::File(file)) = kernel.files().create(&container.log, User::ROOT) else {
+        return;
+    };
+    let log = Fd::file(kernel, file, true);
+    for (fd, stream) in [(1, "stdout"), (2, "stderr")] {
+        let (writer, reader) = pipe(PIPE_BYTES);
+        process.io.set(fd, Fd::Writer(writer));
+        let (kernel, log) = (kernel.clone(), log.clone());
+        kernel
+            .clone()
+            .executor()
+            .spawn(async move { log::write(&*kernel, reader, stream, log).await });
+    }
+    let (ended, runtime, kernel) = (container.clone(), runtime.clone(), kernel.clone());
+    let watch = begin(process, &container.wish);
+    kernel.clone().executor().spawn(async move {
+        let end = watch.await;
+        // Whatever else ran in it ends with its first process.
+        kernel.signal_tree(ended.pid, posix::SIGKILL);
+        let code = end.status();
+        let why = if code == 0 { "Completed" } else { "Error" };
+        let message = String::new();
+        ended.state.replace(State::Exited { code, finished_us: kernel.wall_us(), why, message });
+        runtime.bell.ring();
+    });
+}
+
+/// The process itself: a program of the lab's, or one that is only there.
+fn begin(process: Process, wish: &Wish) -> Watch {
+    let Holds::Service(service) = &wish.image.holds else { return process.run() };
+    let service = *service;
+    if wish.words.first() != wish.image.entrypoint().first() {
+        return process.run();
+    }
+    let proc = process.proc.clone();
+    proc.becomes(&process.args);
+    proc.watch(Box::pin(async move {
+        let signals = process.proc.catch();
+        let _ = process.out(service.log).await;
+        signals.next().await;
+        0
+    }))
+}
+
+/// Runs a command in a container.
+///
+/// # Errors
+/// It has no such program.
+pub(crate) fn exec(
+    kernel: &Rc<dyn Kernel>,
+    container: &Container,
+    words: &[String],
+) -> Result<Process, NotFound> {
+    inside(kernel, container, words, kernel.add_process(container.pid, None))
+}
+
+fn inside(
+    kernel: &Rc<dyn Kernel>,
+    container: &Container,
+    words: &[String],
+    proc: Rc<Proc>,
+) -> Result<Process, NotFound> {
+    let wish = &container.wish;
+    let first = words.first().map(String::as_str).unwrap_or_default();
+    if !wish.image.has(first) {
+        // It was never one.
+        drop(proc.watch(Box::pin(async { NOT_STARTED })));
+        return Err(NotFound(first.into()));
+    }
+    let inside = kernel.as_container(container.root.clone());
+    let mut env: Env = [("PATH", USUAL_PATH), ("HOSTNAME", &wish.host_name), ("HOME", "/root")]
+        .map(|(name, value)| (name.to_string(), value.into()))
+        .into();
+    env.extend(wish.env.clone());
+    Ok(Process {
+        args: words.iter().map(|word| word.as_str().into()).collect(),
+        env,
+        cwd: if wish.cwd.is_empty() { "/".into() } else { wish.cwd.as_str().into() },
+        user: User::ROOT,
+        io: Io::console(&inside).with(1, Fd::Null).with(2, Fd::Null),
+        kernel: inside,
+        proc,
+        depth: 0,
+    })
+}
+
+/// Its own files, and what it has of the machine.
+fn root(kernel: &dyn Kernel, id: &str, wish: &Wish) -> Root {
+    let files = kernel.files();
+    let folder = format!("{ROOTS}/{id}/rootfs");
+    for inner in FOLDERS.split(' ') {
+        let _ = files.make_dirs(format!("{folder}{inner}").as_bytes(), User::ROOT);
+    }
+    if let Holds::Etcd(release) = &wish.image.holds {
+        for name in ["etcd", "etcdctl", "etcdutl"] {
+            let path = format!("{folder}/usr/local/bin/{name}");
+            let program = ProgramFile { name: name.into(), release: *release };
+            let _ = files.write(path.as_bytes(), &program.to_bytes(), User::ROOT);
+            let _ = files.set_mode(path.as_bytes(), RUN_MODE);
+        }
+    }
+    let mut mounts: Vec<Mount> = SHARED
+        .iter()
+        .map(|path| Mount { inside: (*path).into(), outside: (*path).into() })
+        .collect();
+    mounts.extend(wish.mounts.iter().cloned());
+    // What is mounted stands in the folder above it.
+    for mount in &mounts {
+        let place = path::join(&folder, &mount.inside[1..]);
+        let _ = match files.is_dir(&mount.outside) {
+            true => files.make_dirs(&place, User::ROOT),
+            false => files
+                .make_dirs(path::parent(&place), User::ROOT)
+                .and_then(|()| files.write(&place, b"", User::ROOT)),
+        };
+    }
+    Root { folder: folder.as_str().into(), mounts, host_name: wish.host_name.clone() }
+}
+
+/// Ends a container: first it is asked, then it must.
+pub(crate) async fn stop(
+    kernel: &Rc<dyn Kernel>,
+    runtime: &Runtime,
+    container: &Container,
+    grace_us: u64,
+) {
+    kernel.signal(container.pid, posix::SIGTERM);
+    let until_us = kernel.now_us().saturating_add(grace_us);
+    let mut timer = std::pin::pin!(kernel.clock().sleep_until_us(until_us));
+    let mut is_late = false;
+    while container.is_running() {
+        let mut changed = std::pin::pin!(runtime.bell.next());
+        std::future::poll_fn(|cx| {
+            if changed.as_mut().poll(cx).is_ready() {
+                return std::task::Poll::Ready(());
+            }
+            if is_late {
+                return std::task::Poll::Pending;
+            }
+            timer.as_mut().poll(cx).map(|()| is_late = true)
+        })
+        .await;
+        if is_late && container.is_running() {
+            kernel.signal_tree(container.pid, posix::SIGKILL);
+        }
+    }
+}

@@ -1,0 +1,410 @@
+//! The node itself: what all its pods share, and what it says to the API server.
+//!
+//! The status of pods goes out in order and one by one, as a pod must not wait for a server that does not answer: the
+//! server may be the pod that is to be started. Events go a way of their own, behind which nothing waits.
+
+mod life;
+
+use std::cell::{Cell, RefCell};
+use std::collections::VecDeque;
+use std::rc::Rc;
+
+use apimachinery::Value;
+use apimachinery::status::Status;
+use client_go::{Api, Event, Store, meta, within};
+use executor::TaskId;
+use posix::{Bell, Kernel, Process};
+use serde_json::json;
+
+use crate::config::Config;
+use crate::containers::{Runtime, Sandbox};
+use crate::klog::log;
+use crate::pod::Pod;
+use crate::status::status;
+
+pub(crate) const NAME: &str = "kubelet";
+/// Between two attempts to reach the server.
+pub(crate) const RETRY_US: u64 = 1_000_000;
+/// How long a pod waits to hear where its node's network is.
+const ASKS_US: u64 = 1_000_000;
+const NETWORKS: &str = "/etc/cni/net.d";
+
+pub(crate) struct Node {
+    pub(crate) process: Process,
+    pub(crate) config: Config,
+    pub(crate) api: Rc<Api>,
+    /// Its own, as the API server has them.
+    pub(crate) pods: Rc<Store>,
+    pub(crate) runtime: Rc<Runtime>,
+    pub(crate) bell: Rc<Bell>,
+    /// In the order in which they came.
+    pub(crate) tended: RefCell<Vec<Rc<Pod>>>,
+    outbox: RefCell<VecDeque<About>>,
+    /// Rings whenever there is more to tell.
+    mail: Bell,
+    works: RefCell<Vec<TaskId>>,
+    pod_ips: Cell<u32>,
+    /// What their addresses begin with, once it is known: `10.244.1`.
+    pod_network: RefCell<String>,
+}
+
+/// What the API server is to hear.
+pub(crate) enum About {
+    /// Of a pod as it is when it is told.
+    Status(Rc<Pod>),
+    /// It is gone.
+    End(Rc<Pod>),
+}
+
+impl Drop for Node {
+    fn drop(&mut self) {
+        self.end();
+    }
+}
+
+impl Node {
+    pub(crate) fn new(process: Process, config: Config, api: Rc<Api>, bell: &Rc<Bell>) -> Rc<Node> {
+        let runtime = crate::containers::runtime(&*process.kernel);
+        let own = format!("spec.nodeName={}", config.name);
+        let pods = Store::selected("v1", "Pod", &own, bell);
+        let (outbox, mail, works, tended) = Default::default();
+        let bell = bell.clone();
+        let pod_ips = Cell::new(2);
+        Rc::new(Node {
+            process,
+            config,
+            api,
+            pods,
+            runtime,
+            bell,
+            tended,
+            outbox,
+            mail,
+            works,
+            pod_ips,
+            pod_network: RefCell::default(),
+        })
+    }
+
+    pub(crate) fn kernel(&self) -> &Rc<dyn Kernel> {
+        &self.process.kernel
+    }
+
+    /// The pod of that name that is looked after.
+    pub(crate) fn pod(&self, namespace: &str, name: &str) -> Option<Rc<Pod>> {
+        let full_name = format!("{name}_{namespace}");
+        self.tended.borrow().iter().find(|pod| pod.full_name() == full_name).cloned()
+    }
+
+    /// Work that ends with the kubelet at the latest.
+    pub(crate) fn work(&self, work: impl Future<Output = ()> + 'static) {
+        let executor = self.kernel().executor();
+        let mut works = self.works.borrow_mut();
+        works.retain(|task| !executor.is_done(*task));
+        works.push(self.kernel().spawn(work));
+    }
+
+    /// Ends all of it. Containers run on.
+    pub(crate) fn end(&self) {
+        let works = self.works.take();
+        works.into_iter().for_each(|task| self.kernel().executor().kill(task));
+    }
+
+    pub(crate) fn ip(&self) -> &str {
+        &self.config.node_ip
+    }
+
+    /// Why pods have no network, if they have none.
+    pub(crate) fn network(&self) -> Result<(), String> {
+        let names = self.process.files().list(NETWORKS.as_bytes());
+        let is_plan =
+            |name: &posix::ByteString| name.ends_with(b".conf") || name.ends_with(b".conflist");
+        match names.iter().any(is_plan) {
+            true => Ok(()),
+            false => Err("container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady message:Network \
+                          plugin returns error: cni plugin not initialized"
+                .into()),
+        }
+    }
+
+    /// The next address of the node's part of the pods' network.
+    pub(crate) async fn next_pod_ip(&self) -> String {
+        if self.pod_network.borrow().is_empty() {
+            let path = format!("/api/v1/nodes/{}", self.config.name);
+            let node = within(&**self.kernel(), ASKS_US, self.api.get(&path)).await;
+            let node = node.and_then(Result::ok).unwrap_or_default();
+            let part = node["spec"]["podCIDR"].as_str().and_then(|part| part.rsplit_once('.'));
+            self.pod_network.replace(part.map(|(begins, _)| begins.into()).unwrap_or_default());
+        }
+        let number = self.pod_ips.replace(self.pod_ips.get() + 1) % 254 + 1;
+        match self.pod_network.borrow().as_str() {
+            // Nobody gives out parts: `node01` has that of its number.
+            "" => {
+                let digits = self.config.name.trim_start_matches(|c: char| !c.is_ascii_digit());
+                format!("10.244.{}.{number}", digits.parse::<u8>().unwrap_or(0))
+            }
+            begins => format!("{begins}.{number}"),
+        }
+    }
+
+    /// Something has happened to a pod, or to that container of it.
+    pub(crate) fn event(&self, pod: &Rc<Pod>, container: &str, reason: &str, message: &str) {
+        // A pod of the manifests has its own uid here, not that of its mirror.
+        let (object, field) = (pod.object(), pod.field_of(container));
+        let event = Event::new(&object, NAME, reason, message);
+        event.of_field(&field).on(&self.config.name).send(&self.api);
+    }
+
+    pub(crate) fn tell(&self, about: About) {
+        let mut outbox = self.outbox.borrow_mut();
+        // What is told is how a pod is by then: once is enough.
+        if let About::Status(pod) = &about {
+            outbox.retain(|other| !matches!(other, About::Status(other) if Rc::ptr_eq(other, pod)));
+        }
+        outbox.push_back(about);
+        drop(outbox);
+        self.mail.ring();
+    }
+
+    /// Resolves once something has changed since that many rings, or at that moment.
+    pub(crate) async fn changed_or(&self, before: u64, at_us: Option<u64>) {
+        let mut changed = std::pin::pin!(self.bell.after(before));
+        let mut timer = at_us.map(|at_us| Box::pin(self.kernel().clock().sleep_until_us(at_us)));
+        std::future::poll_fn(|cx| {
+            if changed.as_mut().poll(cx).is_ready() {
+                return std::task::Poll::Ready(());
+            }
+            match &mut timer {
+                Some(timer) => timer.as_mut().poll(cx),
+                None => std::task::Poll::Pending,
+            }
+        })
+        .await;
+    }
+
+    /// Waits until no older pod of that name is there.
+    pub(crate) async fn wait_for_namesakes(&self, pod: &Rc<Pod>) {
+        loop {
+            let before = self.bell.rings();
+            let tended = self.tended.borrow().clone();
+            let older = tended.iter().take_while(|other| !Rc::ptr_eq(other, pod));
+            if pod.is_over.get()
+                || !older.into_iter().any(|other| other.full_name() == pod.full_name())
+            {
+                return;
+            }
+            self.bell.after(before).await;
+        }
+    }
+
+    /// A pod has ended.
+    pub(crate) fn forget(&self, pod: &Rc<Pod>) {
+        self.tended.borrow_mut().retain(|other| !Rc::ptr_eq(other, pod));
+        self.tell(About::End(pod.clone()));
+    }
+
+    /// Compares what is wished with what is looked after.
+    pub(crate) fn sync(self: &Rc<Self>, lying_there: &[Value]) {
+        let from_server = self.pods.all().into_iter().filter(|pod| !is_mirror(pod));
+        let statics = lying_there.iter().map(|pod| (Rc::new(pod.clone()), true));
+        let wished: Vec<(Rc<Value>, bool)> =
+            statics.chain(from_server.map(|pod| (pod, false))).collect();
+        for (object, is_static) in &wished {
+            let uid = meta(object, "uid");
+            let tended = self.tended.borrow().iter().find(|pod| pod.uid() == uid).cloned();
+            let is_leaving = !object["metadata"]["deletionTimestamp"].is_null();
+            match tended {
+                Some(pod) => {
+                    if is_leaving {
+                        self.give_up(&pod);
+                    }
+                    if !is_static {
+                        pod.update(object.clone());
+                    }
+                }
+                // It has ended, and the server is still to hear of it.
+                None if is_leaving && self.tells_end_of(uid) => {}
+                None => {
+                    let pod = Rc::new(Pod::new(self, object.clone(), *is_static));
+                    pod.is_over.set(is_leaving);
+                    self.tended.borrow_mut().push(pod.clone());
+                    self.work(pod.tend(self.clone()));
+                }
+            }
+        }
+        for pod in self.tended.borrow().iter() {
+            let uid = pod.uid();
+            let is_known = pod.is_static || self.pods.is_ready();
+            if is_known && !wished.iter().any(|(object, _)| meta(object, "uid") == uid) {
+                self.give_up(pod);
+            }
+        }
+        if self.pods.is_ready() {
+            self.end_strangers();
+        }
+    }
+
+    fn tells_end_of(&self, uid: &str) -> bool {
+        let outbox = self.outbox.borrow();
+        outbox.iter().any(|about| matches!(about, About::End(pod) if pod.uid() == uid))
+    }
+
+    /// From here on a pod is to go.
+    fn give_up(&self, pod: &Pod) {
+        if !pod.is_over.replace(true) {
+            self.bell.ring();
+        }
+    }
+
+    /// Ends what runs for pods that nobody wishes any more.
+    fn end_strangers(self: &Rc<Self>) {
+        let tended: Vec<String> = self.tended.borrow().iter().map(|pod| pod.uid()).collect();
+        let is_own = |sandbox: &Sandbox| sandbox.node == self.config.name;
+        for container in self.runtime.containers.borrow().iter() {
+            if container.is_running()
+                && is_own(&container.wish.pod)
+                && !tended.contains(&container.wish.pod.uid)
+            {
+                self.kernel().signal(container.pid, posix::SIGTERM);
+            }
+        }
+        let pods = self.runtime.pods.borrow().clone();
+        let own = pods.iter().filter(|sandbox| is_own(sandbox));
+        for sandbox in own.filter(|sandbox| !tended.contains(&sandbox.uid)) {
+            let left = self.runtime.of_pod(&sandbox.uid);
+            if left.iter().all(|container| !container.is_running()) {
+                left.iter().for_each(|container| self.runtime.remove(&**self.kernel(), container));
+                self.runtime.remove_pod(sandbox);
+            }
+        }
+    }
+
+    /// Tells the API server what there is to tell, one after the other.
+    pub(crate) async fn post(self: Rc<Self>) {
+        loop {
+            let before = self.mail.rings();
+            let next = self.outbox.borrow_mut().pop_front();
+            match next {
+                None => self.mail.after(before).await,
+                Some(About::Status(pod)) => {
+                    if !self.post_status(&pod).await {
+                        let (node, pod) = (self.clone(), pod.clone());
+                        self.work(async move {
+                            node.kernel().sleep_us(RETRY_US).await;
+                            node.tell(About::Status(pod));
+                        });
+                    }
+                }
+                Some(About::End(pod)) => {
+                    let object = if pod.is_static { self.mirror(&pod) } else { Some(pod.object()) };
+                    if let Some(object) = object {
+                        let options = json!({
+                            "gracePeriodSeconds": 0, "preconditions": { "uid": meta(&object, "uid") },
+                        });
+                        self.pods.delete(&self.api, &object, &options).await;
+                    }
+                }
+            }
+        }
+    }
+
+    /// What the server has of a static pod, unless somebody has deleted that: then there will be another.
+    fn mirror(&self, pod: &Pod) -> Option<Rc<Value>> {
+        let object = pod.object();
+        let mirror = self.pods.get(meta(&object, "namespace"), meta(&object, "name"))?;
+        let meta = &mirror["metadata"];
+        let is_own = meta["annotations"]["kubernetes.io/config.mirror"] == pod.uid().as_str();
+        (is_own && meta["deletionTimestamp"].is_null()).then_some(mirror)
+    }
+
+    /// False if the server did not take it.
+    pub(crate) async fn post_status(&self, pod: &Rc<Pod>) -> bool {
+        if !self.pods.is_ready() {
+            return false;
+        }
+        if pod.is_over.get() && pod.is_static {
+            return true;
+        }
+        let object = match pod.is_static {
+            true => match self.mirror(pod) {
+                Some(mirror) => mirror,
+                None => match self.make_mirror(pod).await {
+                    Some(mirror) => mirror,
+                    None => return false,
+                },
+            },
+            false => {
+                match self.pods.get(meta(&pod.object(), "namespace"), meta(&pod.object(), "name")) {
+                    Some(object) if meta(&object, "uid") == pod.uid() => object,
+                    _ => return true,
+                }
+            }
+        };
+        let status = status(pod, &object["status"], self.kernel().wall_us());
+        if pod.told.borrow().as_ref() == Some(&(status.clone()))
+            && !object["status"]["containerStatuses"].is_null()
+        {
+            return true;
+        }
+        let mut next = (*object).clone();
+        next["status"] = status.clone();
+        match self.api.replace(&format!("{}/status", self.pods.path(&next)), &next).await {
+            Ok(object) => {
+                self.pods.keep(object);
+                pod.told.replace(Some(status));
+                true
+            }
+            // It is gone, and somebody will hear of it.
+            Err(status) => status.code == 404,
+        }
+    }
+
+    async fn make_mirror(&self, pod: &Pod) -> Option<Rc<Value>> {
+        let mut object = (*pod.object()).clone();
+        let (namespace, name) =
+            (meta(&object, "namespace").to_string(), meta(&object, "name").to_string());
+        if let Some(old) = self.pods.get(&namespace, &name) {
+            self.pods.delete(&self.api, &old, &json!({ "gracePeriodSeconds": 0 })).await;
+        }
+        let meta = &mut object["metadata"];
+        meta["annotations"]["kubernetes.io/config.mirror"] = meta["uid"].clone();
+        meta["annotations"]["kubernetes.io/config.seen"] =
+            posix::format_date(pod.since_us, "%Y-%m-%dT%H:%M:%S.%NZ").into();
+        meta.as_object_mut()?.remove("uid");
+        if let Ok(node) = self.api.get(&format!("/api/v1/nodes/{}", self.config.name)).await {
+            meta["ownerReferences"] = json!([{
+                "apiVersion": "v1", "controller": true, "kind": "Node", "name": self.config.name,
+                "uid": node["metadata"]["uid"],
+            }]);
+        }
+        object.as_object_mut()?.remove("status");
+        let made = self.api.create(&format!("/api/v1/namespaces/{namespace}/pods"), &object).await;
+        match made {
+            Ok(made) => {
+                self.pods.keep(made.clone());
+                pod.told.replace(None);
+                Some(Rc::new(made))
+            }
+            Err(Status { message, .. }) => {
+                let full = format!("{namespace}/{name}");
+                let pairs = [("pod", full.as_str()), ("err", &message)];
+                log(&self.process, 'E', "kubelet.go:3342", "Failed creating a mirror pod", &pairs)
+                    .await;
+                None
+            }
+        }
+    }
+
+    pub(crate) fn has_image(&self, name: &str) -> bool {
+        self.runtime.images.borrow().contains_key(name)
+    }
+
+    pub(crate) fn add_image(&self, name: &str) {
+        let now_us = self.kernel().wall_us();
+        self.runtime.images.borrow_mut().insert(name.into(), now_us);
+    }
+}
+
+fn is_mirror(pod: &Value) -> bool {
+    !pod["metadata"]["annotations"]["kubernetes.io/config.mirror"].is_null()
+}

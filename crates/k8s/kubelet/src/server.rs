@@ -1,0 +1,365 @@
+//! What the kubelet serves: its health at 10248, and logs and commands for the API server at 10250
+//! (`pkg/kubelet/server`).
+
+use std::rc::Rc;
+
+use apimachinery::status::Status;
+use bytes::Bytes;
+use executor::pipe;
+use golang::url::unescaped;
+use posix::{Caller, Fd};
+use prost::Message;
+use proto::http::{Header, Request, Response};
+use serde_json::json;
+
+use crate::attach;
+use crate::containers::{Container, Line, exec, lines};
+use crate::klog::log;
+use crate::node::Node;
+use crate::volumes::{list, text};
+
+const PIPE_BYTES: usize = 64 << 10;
+const STDIN: u8 = 0;
+pub(crate) const STDOUT: u8 = 1;
+const STDERR: u8 = 2;
+pub(crate) const ERROR: u8 = 3;
+const CLOSE: u8 = 255;
+
+/// Begins to listen.
+///
+/// # Errors
+/// Another program does, which has been said.
+pub(crate) async fn start(node: &Rc<Node>) -> Result<(), ()> {
+    let config = &node.config;
+    for (address, port) in
+        [(&config.address, config.port), (&config.health_address, config.health_port)]
+    {
+        let place = format!("{address}:{port}");
+        let listener = match node.kernel().listen(&place) {
+            Ok(listener) => listener,
+            Err(why) => {
+                let text = format!("listen tcp {place}: bind: {why}");
+                let why = [("err", text.as_str())];
+                log(&node.process, 'E', "server.go:212", "Failed to listen and serve", &why).await;
+                return Err(());
+            }
+        };
+        let own = Rc::downgrade(node);
+        node.work(async move {
+            loop {
+                let caller = listener.accept().await;
+                let Some(node) = own.upgrade() else { return };
+                let serving = node.clone();
+                node.work(async move { serve(&serving, caller).await });
+            }
+        });
+    }
+    Ok(())
+}
+
+fn plain(status: u32, body: impl Into<Bytes>) -> Response {
+    let headers = vec![Header::new("Content-Type", "text/plain")];
+    Response { status, headers, body: body.into() }
+}
+
+fn refused(code: u16, reason: &str, message: String) -> Response {
+    let body = Status::new(code, reason, message).to_json().to_string();
+    let headers = vec![Header::new("Content-Type", "application/json")];
+    Response { status: code.into(), headers, body: body.into() }
+}
+
+async fn serve(node: &Rc<Node>, caller: Box<dyn Caller>) {
+    let is_stream = caller.request().is_none();
+    let message = match caller.request() {
+        Some(request) => Some(request.clone()),
+        None => caller.next().await,
+    };
+    let Some(request) = message.and_then(|bytes| Request::decode(bytes).ok()) else { return };
+    let (path, query) = request.target.split_once('?').unwrap_or((&request.target, ""));
+    let parts: Vec<&str> = path.trim_matches('/').split('/').collect();
+    let response = match parts[..] {
+        ["healthz"] => plain(200, "ok"),
+        ["containerLogs", namespace, pod, container] => {
+            match logged(node, (namespace, pod, container), &Query(query)) {
+                Ok((container, bytes)) if is_stream && Query(query).is_set("follow") => {
+                    caller.send(plain(200, Bytes::new()).encode_to_vec().into());
+                    return follow(node, &*caller, container, bytes, &Query(query)).await;
+                }
+                Ok((_, bytes)) => plain(200, bytes),
+                Err(response) => response,
+            }
+        }
+        ["attach", namespace, pod, container] if is_stream => {
+            match found(node, (namespace, pod, container)) {
+                Ok(container) if !Query(query).is_set("stdin") => {
+                    caller.send(plain(101, Bytes::new()).encode_to_vec().into());
+                    return attach::run(node, &*caller, &container).await;
+                }
+                Ok(_) => refused(
+                    501,
+                    "NotImplemented",
+                    "attaching to a container's standard input is not in this lab".into(),
+                ),
+                Err(response) => response,
+            }
+        }
+        ["exec", namespace, pod, container] if is_stream => {
+            match found(node, (namespace, pod, container)) {
+                Ok(container) => return run(node, &*caller, &container, &Query(query)).await,
+                Err(response) => response,
+            }
+        }
+        _ => plain(404, "404 page not found\n"),
+    };
+    let bytes: Bytes = response.encode_to_vec().into();
+    if is_stream {
+        caller.send(bytes);
+        caller.end(Ok(Bytes::new()));
+    } else {
+        caller.end(Ok(bytes));
+    }
+}
+
+/// What stands behind a `?`.
+struct Query<'q>(&'q str);
+
+impl Query<'_> {
+    fn all(&self, name: &str) -> Vec<String> {
+        let pairs = self.0.split('&').filter_map(|pair| pair.split_once('='));
+        pairs.filter(|(own, _)| *own == name).map(|(_, value)| unescaped(value)).collect()
+    }
+
+    fn one(&self, name: &str) -> String {
+        self.all(name).pop().unwrap_or_default()
+    }
+
+    fn is_set(&self, name: &str) -> bool {
+        ["true", "1"].contains(&self.one(name).as_str())
+    }
+}
+
+/// The newest container of that name.
+fn found(
+    node: &Node,
+    (namespace, pod, name): (&str, &str, &str),
+) -> Result<Rc<Container>, Response> {
+    let Some(tended) = node.pod(namespace, pod) else {
+        return Err(refused(404, "NotFound", format!("pod does not exist: {pod}")));
+    };
+    let container = tended.containers(name).pop();
+    container.filter(|container| container.is_running()).ok_or_else(|| {
+        refused(
+            500,
+            "InternalError",
+            format!("unable to upgrade connection: container not found (\"{name}\")"),
+        )
+    })
+}
+
+/// A container, and what it has written as far as somebody asks for it.
+fn logged(
+    node: &Node,
+    (namespace, pod, name): (&str, &str, &str),
+    query: &Query<'_>,
+) -> Result<(Rc<Container>, Vec<u8>), Response> {
+    let bad = |message: String| Err(refused(400, "BadRequest", message));
+    let Some(tended) = node.pod(namespace, pod) else {
+        return Err(refused(404, "NotFound", format!("pod \"{pod}\" not found")));
+    };
+    let object = tended.object();
+    let spec = &object["spec"];
+    if !list(spec, "containers")
+        .chain(list(spec, "initContainers"))
+        .any(|it| text(it, "name") == name)
+    {
+        return bad(format!("container {name} is not valid for pod {pod}"));
+    }
+    let mut all = tended.containers(name);
+    let newest = all.pop();
+    let container = if query.is_set("previous") {
+        let old = all.pop();
+        let old =
+            old.or_else(|| newest.filter(|it| !it.is_running() && tended.waiting(name).is_some()));
+        match old {
+            Some(old) => old,
+            None => {
+                return bad(format!(
+                    "previous terminated container \"{name}\" in pod \"{pod}\" not found"
+                ));
+            }
+        }
+    } else {
+        match newest {
+            Some(newest) => newest,
+            None => {
+                let (reason, _) = tended
+                    .waiting(name)
+                    .unwrap_or_else(|| ("ContainerCreating".into(), String::new()));
+                return bad(match reason.as_str() {
+                    "ErrImagePull" => format!(
+                        "container \"{name}\" in pod \"{pod}\" is waiting to start: image can't be pulled"
+                    ),
+                    "ImagePullBackOff" => {
+                        format!(
+                            "container \"{name}\" in pod \"{pod}\" is waiting to start: trying and failing to pull image"
+                        )
+                    }
+                    _ => format!(
+                        "container \"{name}\" in pod \"{pod}\" is waiting to start: {reason}"
+                    ),
+                });
+            }
+        }
+    };
+    let bytes = shown(node, &container, query);
+    Ok((container, bytes))
+}
+
+fn shown(node: &Node, container: &Container, query: &Query<'_>) -> Vec<u8> {
+    let log = node.process.files().read(&container.log).unwrap_or_default();
+    let since_s = query.one("sinceSeconds").parse::<u64>().ok();
+    let since = since_s.map(|seconds| {
+        let from_us = node.kernel().wall_us().saturating_sub(seconds * 1_000_000);
+        posix::format_date(from_us, "%Y-%m-%dT%H:%M:%S.%NZ")
+    });
+    let since = since.unwrap_or_else(|| query.one("sinceTime"));
+    let wanted = lines(&log).filter(|line| line.time >= since.as_str());
+    let mut all: Vec<Vec<u8>> = wanted.map(|line| shown_line(&line, query)).collect();
+    if let Ok(tail) = query.one("tailLines").parse::<usize>() {
+        all.drain(..all.len().saturating_sub(tail));
+    }
+    let mut bytes = all.concat();
+    if let Ok(most) = query.one("limitBytes").parse::<usize>() {
+        bytes.truncate(most);
+    }
+    bytes
+}
+
+/// What was written, and what comes, until the container ends or whoever looks has gone.
+async fn follow(
+    node: &Node,
+    caller: &dyn Caller,
+    container: Rc<Container>,
+    bytes: Vec<u8>,
+    query: &Query<'_>,
+) {
+    if !bytes.is_empty() {
+        caller.send(bytes.into());
+    }
+    let say = |new: &[u8]| {
+        let more = lines(new).flat_map(|line| shown_line(&line, query)).collect::<Vec<u8>>();
+        if !more.is_empty() {
+            caller.send(more.into());
+        }
+    };
+    if attach::heed(node, caller, &container, say).await {
+        caller.end(Ok(Bytes::new()));
+    }
+}
+
+/// With its time, if that is asked for.
+fn shown_line(line: &Line<'_>, query: &Query<'_>) -> Vec<u8> {
+    let time = if query.is_set("timestamps") { format!("{} ", line.time) } else { String::new() };
+    [time.as_bytes(), line.text, b"\n"].concat()
+}
+
+/// Runs a command for somebody far away: the streams as messages, whose first byte is the channel.
+async fn run(node: &Rc<Node>, caller: &dyn Caller, container: &Rc<Container>, query: &Query<'_>) {
+    caller.send(plain(101, Bytes::new()).encode_to_vec().into());
+    let failure = |message: String| json!({ "metadata": {}, "status": "Failure", "message": message, "reason": "InternalError", "code": 500 });
+    let end = |status: serde_json::Value| {
+        caller.send([&[ERROR], status.to_string().as_bytes()].concat().into());
+        caller.end(Ok(Bytes::new()));
+    };
+    let mut process = match exec(node.kernel(), container, &query.all("command")) {
+        Ok(process) => process,
+        Err(missing) => {
+            return end(failure(format!(
+                "Internal error occurred: error executing command in container: failed to exec in container: failed to start \
+                 exec \"{}\": OCI runtime exec failed: exec failed: unable to start container process: {}",
+                crate::containers::new_id(&**node.kernel()),
+                missing.text()
+            )));
+        }
+    };
+    let (input, stdin) = pipe(PIPE_BYTES);
+    let is_terminal = query.is_set("tty");
+    process.io.set(
+        0,
+        match query.is_set("stdin") {
+            true if is_terminal => Fd::Typed(stdin),
+            true => Fd::Reader(stdin),
+            false => Fd::Null,
+        },
+    );
+    let (out, stdout) = pipe(PIPE_BYTES);
+    let (err, stderr) = pipe(PIPE_BYTES);
+    // A terminal has one output.
+    let err = if is_terminal {
+        drop(err);
+        out.clone()
+    } else {
+        err
+    };
+    process.io.set(2, Fd::Writer(err));
+    process.io.set(1, Fd::Writer(out));
+    let pid = process.proc.pid;
+    let mut running = std::pin::pin!(process.run());
+    let read = async |reader: &executor::PipeReader, channel: u8| loop {
+        let bytes = reader.read(PIPE_BYTES).await;
+        if bytes.is_empty() {
+            return;
+        }
+        caller.send([&[channel], &bytes[..]].concat().into());
+    };
+    let mut outputs = [Box::pin(read(&stdout, STDOUT)), Box::pin(read(&stderr, STDERR))];
+    let mut are_done = [false; 2];
+    let mut input = Some(input);
+    let mut write = std::pin::pin!(async {
+        while let Some(message) = caller.next().await {
+            match message.split_first() {
+                Some((&STDIN, bytes)) => {
+                    if let Some(input) = &input {
+                        let _ = input.write(bytes).await;
+                    }
+                }
+                Some((&CLOSE, [STDIN])) => input = None,
+                _ => {}
+            }
+        }
+    });
+    let (mut is_written, mut ended) = (false, None);
+    let mut gone = std::pin::pin!(caller.gone());
+    let code = std::future::poll_fn(|cx| {
+        if !is_written {
+            is_written = write.as_mut().poll(cx).is_ready();
+        }
+        if ended.is_none()
+            && let std::task::Poll::Ready(end) = running.as_mut().poll(cx)
+        {
+            ended = Some(end.status());
+        }
+        for (output, is_done) in outputs.iter_mut().zip(&mut are_done) {
+            if !*is_done {
+                *is_done = output.as_mut().poll(cx).is_ready();
+            }
+        }
+        match ended {
+            Some(code) if are_done == [true; 2] => std::task::Poll::Ready(Some(code)),
+            _ => gone.as_mut().poll(cx).map(|()| None),
+        }
+    })
+    .await;
+    match code {
+        None => node.kernel().signal_tree(pid, posix::SIGKILL),
+        Some(0) => end(json!({ "metadata": {}, "status": "Success" })),
+        Some(code) => end(json!({
+            "metadata": {},
+            "status": "Failure",
+            "message": format!("command terminated with non-zero exit code: error executing command {}, exit code {code}",
+                golang::quote::quote(query.all("command").join(" ").as_bytes())),
+            "reason": "NonZeroExitCode",
+            "details": { "causes": [{ "reason": "ExitCode", "message": code.to_string() }] },
+        })),
+    }
+}

@@ -1,0 +1,49 @@
+//! Tables of the page's words, one for each language, as the page fetches them; and one of a language that
+//! only tests speak.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use anyhow::Result;
+use xtask::tidy::Source;
+use xtask::words::{FOLDER, PLACES, entries, language, texts};
+use xtask::workspace::files_below;
+
+use crate::assets::Files;
+
+/// English as no language has it, for tests: accents and brackets show what is no text of the page.
+const PSEUDO: &str = "en-XA";
+
+/// The tables that the page fetches, by their names in the build.
+///
+/// # Errors
+/// When a file cannot be read.
+pub(crate) fn tables(root: &Path) -> Result<Files> {
+    let mut sources = Vec::new();
+    for folder in PLACES.iter().chain(&[FOLDER]) {
+        for path in files_below(&root.join(folder))? {
+            sources.push(Source::read(root, &path)?);
+        }
+    }
+    for name in ["index.html", "web/boot.js"] {
+        sources.push(Source::read(root, &root.join(name))?);
+    }
+    let pseudo = texts(&sources).into_keys().map(|english| {
+        let other = draw::pseudo(&english);
+        (english, other)
+    });
+    let mut tables = Files::from([table(PSEUDO, pseudo)]);
+    for (name, source) in sources.iter().filter_map(|source| Some((language(source)?, source))) {
+        let pairs = entries(&source.text).into_iter().map(|entry| (entry.english, entry.other));
+        tables.extend([table(name, pairs)]);
+    }
+    Ok(tables)
+}
+
+/// Lines of an English text, a tab and the other one, in the order that `draw::Language` wants.
+fn table(name: &str, pairs: impl Iterator<Item = (String, String)>) -> (String, Vec<u8>) {
+    let pairs: BTreeMap<String, String> = pairs.collect();
+    let lines: String =
+        pairs.iter().map(|(english, other)| format!("{english}\t{other}\n")).collect();
+    (format!("words/{name}.tsv"), lines.into_bytes())
+}

@@ -1,0 +1,121 @@
+//! Puts the page into the program when cargo installs it.
+//!
+//! `cargo install --git` builds in a checkout of cargo's own: there the page is built as `cargo xtask`
+//! builds it, and packed. In anybody's own checkout the program has no page, so that `cargo run` never
+//! waits for one; `ETCD_LAB_PAGE=1` puts it in there too, for `cargo install --path crates/native/cli`.
+
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// Asks for the page where it would be left out, or the reverse.
+const VARIABLE: &str = "ETCD_LAB_PAGE";
+
+/// `.cargo/config.toml` sets it, which cargo reads in a checkout and not when it installs.
+///
+/// In one target folder (`CARGO_TARGET_DIR`) both builds have the same place, and cargo takes whatever lies
+/// below its own home for unchanged. So this is all that tells it to run this script again.
+const CHECKOUT_VARIABLE: &str = "ETCD_LAB_CHECKOUT";
+
+/// What cargo says to build scripts about the program being built, which is not what is built here.
+const ABOUT_THE_PROGRAM: [&str; 7] = [
+    "CARGO_CFG_",
+    "CARGO_FEATURE_",
+    "CARGO_MANIFEST_",
+    "CARGO_PKG_",
+    "CARGO_PRIMARY_PACKAGE",
+    "CARGO_ENCODED_RUSTFLAGS",
+    "CARGO_PROFILE_",
+];
+const NAMES_ABOUT_IT: [&str; 6] = ["HOST", "TARGET", "PROFILE", "OPT_LEVEL", "RUSTC", "RUSTDOC"];
+
+fn main() {
+    println!("cargo::rerun-if-changed=build.rs");
+    println!("cargo::rerun-if-env-changed={VARIABLE}");
+    println!("cargo::rerun-if-env-changed={CHECKOUT_VARIABLE}");
+    let folder = |name: &str| PathBuf::from(std::env::var_os(name).expect("cargo sets it"));
+    let (out, manifest) = (folder("OUT_DIR"), folder("CARGO_MANIFEST_DIR"));
+    let root = manifest.ancestors().nth(3).expect("crates/native/cli lies in the checkout");
+    let is_cargos_own = is_cargos_own(&manifest);
+    if let Err(why) = is_new_or_ours(root, &out.join("checkout"), is_cargos_own) {
+        println!("cargo::error={why}");
+        std::process::exit(1);
+    }
+    put_in_scenes(&root.join("lessons/scenes"), &out).expect("the scenes can be read");
+    let page = out.join("page.packed");
+    let wanted = match std::env::var(VARIABLE) {
+        Ok(value) => !["", "0"].contains(&value.as_str()),
+        Err(_) => is_cargos_own,
+    };
+    if !wanted {
+        std::fs::write(&page, []).expect("OUT_DIR can be written to");
+        return;
+    }
+    if let Err(why) = build(root, &out, &page) {
+        println!("cargo::error=the page could not be built: {why}");
+        std::process::exit(1);
+    }
+}
+
+/// Refuses to install from a target folder in which another checkout was built: cargo would take all crates of
+/// that build for this one's, and install an old program (rust-lang/cargo#13259).
+fn is_new_or_ours(root: &Path, note: &Path, is_cargos_own: bool) -> Result<(), String> {
+    let builder = root.display().to_string();
+    if is_cargos_own {
+        // What is not there has always changed: the next checkout is to be looked at too.
+        println!("cargo::rerun-if-changed={}", note.with_extension("never").display());
+        if let Some(other) = std::fs::read_to_string(note).ok().filter(|other| *other != builder) {
+            return Err(format!(
+                "the target folder (CARGO_TARGET_DIR) holds a build of {other}, which cargo would install \
+                 instead of this one: please add `--target-dir FOLDER` with a new folder"
+            ));
+        }
+    }
+    std::fs::write(note, builder).map_err(|error| format!("{}: {error}", note.display()))
+}
+
+/// Writes an array of the scenes' files, each with its name and text: the program knows them wherever it is.
+fn put_in_scenes(folder: &Path, out: &Path) -> std::io::Result<()> {
+    println!("cargo::rerun-if-changed={}", folder.display());
+    let mut files: Vec<PathBuf> = Vec::new();
+    for entry in std::fs::read_dir(folder)? {
+        files.push(entry?.path());
+    }
+    files.sort();
+    let mut list = String::from("[\n");
+    for file in files {
+        let name = file.file_name().unwrap_or_default().to_string_lossy();
+        list += &format!("({name:?}, include_str!({file:?})),\n");
+    }
+    std::fs::write(out.join("scenes.in"), list + "]\n")
+}
+
+/// Whether cargo has made the checkout itself, to install from.
+fn is_cargos_own(manifest: &Path) -> bool {
+    let parts: Vec<_> = manifest.components().map(|part| part.as_os_str()).collect();
+    parts.windows(2).any(|two| two[0] == "git" && two[1] == "checkouts")
+}
+
+fn build(root: &Path, out: &Path, page: &Path) -> Result<(), String> {
+    let mut command = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
+    command.current_dir(root).args(["run", "--locked", "--package", "xtask", "--", "pack"]);
+    command.arg(page);
+    for (name, _) in std::env::vars_os() {
+        let text = name.to_string_lossy();
+        let about_it = ABOUT_THE_PROGRAM.iter().any(|part| text.starts_with(part));
+        if about_it || NAMES_ABOUT_IT.contains(&&*text) {
+            command.env_remove(name);
+        }
+    }
+    // The folder that this very build locks is not to be waited for.
+    command.env("CARGO_TARGET_DIR", out.join("page"));
+    let output = command.output().map_err(|error| format!("cargo cannot be started: {error}"))?;
+    if output.status.success() {
+        // Modules and tools are not needed any more, and would stay as long as the program's own build.
+        let _ = std::fs::remove_dir_all(out.join("page"));
+        return Ok(());
+    }
+    let text = String::from_utf8_lossy(&output.stderr).into_owned();
+    eprintln!("{}{text}", String::from_utf8_lossy(&output.stdout));
+    let last = text.lines().rev().find(|line| line.starts_with("error")).unwrap_or("see above");
+    Err(last.to_owned())
+}

@@ -1,0 +1,293 @@
+//! The lessons of the project hold, and `etcd-lab lessons check` finds planted faults: each with file
+//! and line, and with exit status 1.
+
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// Exit status and standard output of the check over a folder.
+fn check(dir: &Path, words: &[&str]) -> (i32, String) {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_etcd-lab"));
+    command.args(["lessons", "check"]).args(words).arg(dir);
+    let output = command.output().expect("it can be started");
+    let text = String::from_utf8_lossy(&output.stdout).into_owned();
+    (output.status.code().unwrap_or(-1), text)
+}
+
+fn lessons() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(3).expect("the root").join("lessons")
+}
+
+#[test]
+fn every_lesson_holds() {
+    let (code, text) = check(&lessons(), &[]);
+    println!("{text}");
+    assert_eq!(code, 0, "{text}");
+    let count = text.lines().filter(|line| line.contains(" right and ")).count();
+    assert!(count >= 1, "no lesson was run:\n{text}");
+}
+
+/// A lesson with one step, and what a test makes of its two files.
+struct Planted {
+    manifest: String,
+    text: String,
+    /// Empty for none.
+    fixture: String,
+}
+
+const MANIFEST: &str = r#"minutes = 1
+members = 1
+
+[[step]]
+id = "put"
+settle_s = 2
+solution = "etcdctl put a 1"
+right = ["etcdctl put -- a 1", "printf 1 | etcdctl put a"]
+
+[[step.goal]]
+name = "stored"
+check = 'key(a)==1'
+
+[[step.wrong]]
+way = "etcdctl put a 2"
+reason = "key a is 2"
+
+[[step.wrong]]
+way = "etcdctl get a"
+reason = "key a does not exist"
+"#;
+
+const TEXT: &str = "# Title
+
+About it.
+
+## step put: Store
+
+Store 1 under `a`.
+
+### goal stored
+
+The key `a` holds 1.
+
+### hint
+
+One.
+
+### hint
+
+`etcdctl put KEY VALUE`
+
+### hint
+
+```sh
+etcdctl put a 1
+```
+
+### after
+
+Done.
+
+```run
+etcdctl get a
+```
+
+## quiz
+
+### question
+
+What?
+
+- [ ] x
+- [x] y
+
+Because.
+
+## debrief
+
+Well done.
+";
+
+impl Planted {
+    fn new() -> Planted {
+        Planted { manifest: MANIFEST.into(), text: TEXT.into(), fixture: String::new() }
+    }
+
+    fn manifest(from: &str, to: &str) -> Planted {
+        assert!(MANIFEST.contains(from), "{from}");
+        Planted { manifest: MANIFEST.replacen(from, to, 1), ..Planted::new() }
+    }
+
+    fn text(from: &str, to: &str) -> Planted {
+        assert!(TEXT.contains(from), "{from}");
+        Planted { text: TEXT.replacen(from, to, 1), ..Planted::new() }
+    }
+
+    /// Exit status and output, without the folder's name.
+    fn check(&self, name: &str) -> (i32, String) {
+        let dir = std::env::temp_dir().join(format!("lessons-{}-{name}", std::process::id()));
+        std::fs::create_dir_all(dir.join("x1")).expect("a folder");
+        let index = "[[track]]\nid = \"t\"\ntitle = { en = \"T\" }\nlessons = [\"x1\"]\n";
+        let files = [
+            ("index.toml", index),
+            ("x1/lesson.toml", self.manifest.as_str()),
+            ("x1/en.md", self.text.as_str()),
+            ("fixtures/few.txt", self.fixture.as_str()),
+        ];
+        std::fs::create_dir_all(dir.join("fixtures")).expect("a folder");
+        for (path, text) in files {
+            std::fs::write(dir.join(path), text).expect("a file");
+        }
+        let (code, output) = check(&dir, &[]);
+        std::fs::remove_dir_all(&dir).expect("the folder is ours");
+        (code, output.replace(&format!("{}/", dir.display()), ""))
+    }
+}
+
+#[test]
+fn a_good_lesson_passes() {
+    let (code, text) = Planted::new().check("good");
+    assert_eq!(code, 0, "{text}");
+    assert!(text.contains("1 steps,   3 right and   2 wrong ways,  1 shown"), "{text}");
+}
+
+/// Keys of a fixture are there as the learner begins, and the start's script has run after them.
+#[test]
+fn a_fixture_and_a_start_are_played_first() {
+    let with = "\nmembers = 1\nfixture = \"few\"\nstart = \"etcdctl del /f/2\\nexport X=1\"\n";
+    let mut planted = Planted::manifest("\nmembers = 1\n", with);
+    let check =
+        "check = 'key(a)==1 && count(/f/)==2 && key(\"/f/it_s, so\")==\"a b\" && env(X)==1'";
+    planted.manifest = planted.manifest.replacen("check = 'key(a)==1'", check, 1);
+    planted.fixture = "# few\n/f/1\tone\n/f/2\ttwo\n/f/it_s, so\ta b\n".into();
+    let (code, text) = planted.check("fixture");
+    assert_eq!(code, 0, "{text}");
+}
+
+#[test]
+fn planted_faults_are_found_with_file_and_line() {
+    let start = "\nstart = \"etcdctl put a 1\"\n";
+    for (name, planted, finding) in [
+        (
+            "start",
+            Planted::manifest("\nmembers = 1\n", &format!("\nmembers = 1{start}")),
+            "x1/lesson.toml:6: step put: the step passes before anything is done",
+        ),
+        (
+            "solution",
+            Planted::manifest(
+                "\"etcdctl put a 1\"\nright = [",
+                "\"etcdctl get a\"\nright = [\"etcdctl put a 1\", ",
+            ),
+            "x1/lesson.toml:5: step put: the solution does not pass: key a does not exist",
+        ),
+        (
+            "right",
+            Planted::manifest("\"etcdctl put -- a 1\"", "\"etcdctl put a 3\""),
+            "x1/lesson.toml:5: step put: a right way does not pass: etcdctl put a 3: key a is 3, not 1",
+        ),
+        (
+            "wrong",
+            Planted::manifest("\"etcdctl put a 2\"", "\"etcdctl put a '1'\""),
+            "x1/lesson.toml:15: a wrong way passes: etcdctl put a '1'",
+        ),
+        (
+            "reason",
+            Planted::manifest("key a is 2", "the moon is full"),
+            "x1/lesson.toml:15: a wrong way is told \"key a is 2, not 1\", without \"the moon is full\"",
+        ),
+        (
+            "check",
+            Planted::manifest("'key(a)==1'", "'key(a==1'"),
+            "x1/lesson.toml:12: the check of goal stored cannot be read: column 9: here `,`",
+        ),
+        (
+            "endless",
+            Planted::manifest("\"etcdctl put -- a 1\"", "\"sleep 1000\""),
+            "x1/lesson.toml:5: step put: a right way fails: does not end: sleep 1000",
+        ),
+        (
+            "goal",
+            Planted::text("### goal stored\n\nThe key `a` holds 1.\n\n", ""),
+            "x1/en.md:5: goal stored of step put has no text",
+        ),
+        (
+            "shown",
+            Planted::text("etcdctl get a\n", "etcdctl gte a\n"),
+            "x1/en.md:31: these lines end with status 1",
+        ),
+        (
+            "fails",
+            Planted::text("```run\n", "```run fails\n"),
+            "x1/en.md:31: these lines succeed, but `run fails` says otherwise",
+        ),
+        (
+            "quoted",
+            Planted::text("Store 1 under `a`.", "Try `etcdctl get b`."),
+            "x1/en.md:7: no way runs `etcdctl get b`",
+        ),
+    ] {
+        let (code, text) = planted.check(name);
+        assert_eq!(code, 1, "{name}: {text}");
+        assert!(text.lines().any(|line| line.starts_with(finding)), "{name}: {text}");
+    }
+}
+
+#[test]
+fn a_step_that_time_alone_passes_says_so() {
+    let manifest = |waits: &str| {
+        let check = "check = 'key(a)==1 || seconds()>=1'";
+        let text = MANIFEST.replacen("check = 'key(a)==1'", check, 1);
+        // No way is wrong where waiting is right, so those are taken for right ones.
+        let text = text.replacen("settle_s = 2", &format!("settle_s = 2{waits}"), 1);
+        Planted { manifest: text, ..Planted::new() }
+    };
+    let (_, text) = manifest("").check("waits-not");
+    assert!(text.contains("the step passes before anything is done"), "{text}");
+    let (_, text) = manifest("\nwaits = true").check("waits");
+    assert!(!text.contains("before anything"), "{text}");
+    assert!(text.contains("a wrong way passes: etcdctl put a 2"), "{text}");
+}
+
+/// A second step that cannot be done after one of the first's right ways, or after what its text shows.
+#[test]
+fn a_way_that_leads_nowhere_is_found() {
+    let step = &MANIFEST[MANIFEST.find("[[step]]").expect("a step")..];
+    let second = step
+        .replace("\"put\"", "\"more\"")
+        .replace("key(a)", "key(b)")
+        .replace("etcdctl put a", "etcdctl put b")
+        .replace("etcdctl put -- a", "etcdctl put -- b")
+        .replace("key a", "key b")
+        .replace("etcdctl get a", "etcdctl get b");
+    let text_at = TEXT.find("## step").expect("a step");
+    let text_end = TEXT.find("## quiz").expect("a quiz");
+    let more = TEXT[text_at..text_end].replace("step put", "step more");
+    let more = more.replace(" a 1", " b 1").replace("get a", "get b").replace("`a`", "`b`");
+    let text = TEXT.replacen("## quiz", &format!("{more}## quiz"), 1);
+    let both = Planted { manifest: format!("{MANIFEST}\n{second}"), text, ..Planted::new() };
+    let (code, output) = both.check("two");
+    assert_eq!(code, 0, "{output}");
+
+    let mut blocked = Planted { text: both.text.clone(), ..Planted::new() };
+    blocked.manifest =
+        both.manifest.replacen("\"etcdctl put -- a 1\"", "\"etcdctl put a 1\\nlab stop m1\"", 1);
+    let (code, output) = blocked.check("blocked");
+    let way =
+        "step put: after the right way etcdctl put a 1 ⏎ lab stop m1, step more cannot be done";
+    assert!(code == 1 && output.contains(way), "{output}");
+
+    let text = both.text.replacen("```run\netcdctl get a", "```run\nlab stop m1", 1);
+    let (code, output) = Planted { text, ..both }.check("shown-blocks");
+    let shown = "step put: after what its text shows, step more cannot be done";
+    assert!(code == 1 && output.contains(shown), "{output}");
+}
+
+#[test]
+fn a_lesson_or_step_that_is_not_there_is_an_error() {
+    let (code, _) = check(&lessons(), &["--lesson", "nothing"]);
+    assert_eq!(code, 2);
+    let (code, _) = check(&lessons(), &["--lesson", "v1", "--step", "nothing"]);
+    assert_eq!(code, 2);
+    let (code, text) = check(&lessons(), &["--lesson", "v1", "--step", "put"]);
+    assert_eq!(code, 0, "{text}");
+    assert!(text.contains(" 1 steps"), "{text}");
+}

@@ -1,0 +1,77 @@
+//! What scripts, command lines and lessons were written against earlier versions goes on working
+//! (`tests/promises/README.md`).
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output, Stdio};
+
+/// One folder for each version that something was promised by.
+fn versions() -> Vec<PathBuf> {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../tests/promises");
+    let entries = fs::read_dir(root).expect("the promises are there");
+    let mut dirs: Vec<PathBuf> = entries.map(|entry| entry.expect("an entry").path()).collect();
+    dirs.retain(|path| path.is_dir());
+    assert!(!dirs.is_empty());
+    dirs.sort();
+    dirs
+}
+
+fn etcd_lab(words: &[&str], input: Stdio) -> Output {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_etcd-lab"));
+    command.args(words).stdin(input).output().expect("it can be started")
+}
+
+#[test]
+fn a_script_prints_what_it_printed() {
+    for version in versions() {
+        let script = fs::File::open(version.join("script.sh")).unwrap();
+        let output = etcd_lab(&["sh", "--seed", "3"], script.into());
+        let printed = String::from_utf8_lossy(&output.stdout);
+        let wanted = fs::read_to_string(version.join("script.out")).unwrap();
+        assert_eq!(printed, wanted, "{}", version.display());
+        assert_eq!(output.status.code(), Some(3), "{}", version.display());
+    }
+}
+
+#[test]
+fn command_lines_end_as_they_did() {
+    for version in versions() {
+        for line in fs::read_to_string(version.join("commands.txt")).unwrap().lines() {
+            let mut parts = line.splitn(3, "  ");
+            let (status, words) = (parts.next().expect("a status"), parts.next().expect("words"));
+            // None is `etcd-lab` alone.
+            let command: Vec<&str> = parts.next().unwrap_or_default().split(' ').collect();
+            let command: Vec<&str> = command.into_iter().filter(|word| !word.is_empty()).collect();
+            let output = etcd_lab(&command, Stdio::null());
+            let text = [output.stdout, output.stderr].concat();
+            let text = String::from_utf8_lossy(&text);
+            assert_eq!(output.status.code(), status.parse().ok(), "{line}: {text}");
+            assert!(text.contains(words), "{line}: {text}");
+        }
+    }
+}
+
+#[test]
+fn a_teachers_own_lesson_holds() {
+    for version in versions() {
+        let dir = version.join("lessons");
+        let output = etcd_lab(&["lessons", "check", dir.to_str().unwrap()], Stdio::null());
+        let text = String::from_utf8_lossy(&output.stdout);
+        assert!(output.status.success(), "{text}");
+        assert!(text.contains(" right and "), "no lesson was run: {text}");
+    }
+}
+
+#[test]
+fn a_script_in_a_scene_file_prints_the_same_output() {
+    let with_scene: Vec<PathBuf> =
+        versions().into_iter().filter(|version| version.join("scene.sh").is_file()).collect();
+    assert!(!with_scene.is_empty());
+    for version in with_scene {
+        let scene = version.join("lessons/scenes/one-down.toml");
+        let script = fs::File::open(version.join("scene.sh")).unwrap();
+        let output = etcd_lab(&["sh", "--scene", scene.to_str().unwrap()], script.into());
+        let wanted = fs::read_to_string(version.join("scene.out")).unwrap();
+        assert_eq!(String::from_utf8_lossy(&output.stdout), wanted, "{}", version.display());
+    }
+}

@@ -1,0 +1,123 @@
+//! Unit files beside the real systemd's reader: those that lessons, scenes and notes write pass it, and what it
+//! complains about, the lab complains about in the same words.
+
+use std::io::Write as _;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+const SKIPPED: &str = "skipped: there is no systemd-analyze on this machine to compare with";
+
+/// What `systemd-analyze verify` says of a unit file; None where there is none.
+fn verify(name: &str, text: &str) -> Option<Vec<String>> {
+    let dir = std::env::temp_dir().join(format!("etcd-lab-units-{}", std::process::id()));
+    std::fs::create_dir_all(&dir).expect("a directory");
+    let path = dir.join(name);
+    std::fs::write(&path, text).expect("a file");
+    let output = Command::new("systemd-analyze").arg("verify").arg(&path).output();
+    std::fs::remove_file(&path).expect("it was there");
+    let text = String::from_utf8_lossy(&output.ok()?.stderr).into_owned();
+    let folder = format!("{}/", dir.display());
+    Some(text.lines().map(|line| line.replace(&folder, "")).collect())
+}
+
+/// What the console of a scene prints for a script.
+fn console(scene: &str, script: &str) -> String {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_etcd-lab"));
+    command.args(["sh", "--scene", scene]).stdin(Stdio::piped()).stdout(Stdio::piped());
+    let mut running = command.stderr(Stdio::null()).spawn().expect("it can be started");
+    let mut input = running.stdin.take().expect("a pipe");
+    input.write_all(script.as_bytes()).expect("it reads");
+    drop(input);
+    let output = running.wait_with_output().expect("it ends");
+    String::from_utf8_lossy(&output.stdout).into_owned()
+}
+
+fn read(path: &str) -> String {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(3).map(PathBuf::from);
+    std::fs::read_to_string(root.expect("the root").join(path)).expect(path)
+}
+
+/// The lines that a transcript enters.
+fn entered(transcript: &str) -> String {
+    let lines = transcript.lines();
+    let lines = lines.filter_map(|line| line.strip_prefix("$ ").or(line.strip_prefix("> ")));
+    lines.map(|line| format!("{line}\n")).collect()
+}
+
+/// The solutions of a lesson whose texts need no unescaping.
+fn solved(manifest: &str) -> String {
+    let solutions = manifest.split("\nsolution = \"\"\"\n").skip(1);
+    solutions.filter_map(|rest| rest.split("\"\"\"").next()).collect()
+}
+
+#[test]
+fn unit_files_that_are_written_here_pass_the_real_reader() {
+    if verify("x.service", "[Service]\nExecStart=/bin/true\n").is_none() {
+        println!("{SKIPPED}");
+        return;
+    }
+    let own = "\ncd /etc/systemd/system; echo '== here'; cat etcd.service 2>/dev/null\n\
+               for m in 0 1 2; do echo '== there'; ssh controller-$m cat $PWD/etcd.service 2>/dev/null; done\n";
+    let notes = "crates/sim/lab/tests/course_notes";
+    for (scene, script, count) in [
+        ("three-machines", String::new(), 3),
+        ("one-machine", solved(&read("lessons/h1/lesson.toml")), 1),
+        ("scratch", entered(&read(&format!("{notes}/installation.trycmd"))), 1),
+        ("scratch", entered(&read(&format!("{notes}/secure.trycmd"))), 3),
+    ] {
+        let printed = console(scene, &(script + own));
+        let units: Vec<&str> =
+            printed.split("== ").filter(|part| part.contains("\nExecStart=")).collect();
+        assert!(units.len() >= count, "{scene}: {} unit files in {printed}", units.len());
+        for unit in units {
+            // This machine has no etcd there.
+            let text = unit.split_once('\n').map_or("", |(_, text)| text);
+            let text = text
+                .replace("/usr/local/bin/etcd", "/bin/true")
+                .replace("/usr/bin/etcd", "/bin/true");
+            assert_eq!(verify("etcd.service", &text), Some(Vec::new()), "{scene}: {text}");
+        }
+    }
+}
+
+/// Each has something wrong.
+const ODD: &[&str] = &[
+    "[Unit]\nColour=red\n[Service]\nExecStart=/bin/true\nRetsart=always\nnonsense\n[Instal]\nWantedBy=x\n",
+    "[Service]\nExecStart=/bin/true\nType=foo\nRestart=yes\nRestartSec=x\nTimeoutStartSec=-1\nTimeoutStopSec=x\n",
+    "[Service]\nExecStart=/bin/true\nKillSignal=FOO\nEnvironment=ABC\nEnvironmentFile=rel\nRemainAfterExit=maybe\n",
+    "[Service]\nExecStart=/bin/true\nLimitNOFILE=x\nLimitCORE=infinity\nLimitNPROC=1:2\nStateDirectory=/abs\n",
+    "[Unit]\nStartLimitIntervalSec=x\nStartLimitBurst=-1\n[Service]\nExecStart=/bin/true\n=x\n[X-Own]\na=b\n",
+    "ExecStart=/bin/true\n[Service]\nExecStart=/bin/true\n",
+    "[Service]\nExecStart=bin/true\n",
+    "[Service]\nExecStart=/bin/true \"a\n",
+    "[Service]\nExecStart=/bin/true\nExecStart=/bin/true\n",
+    "[Service]\nExecStart=-\n",
+    "[Service]\nExecStart=/bin/true\nWorkingDirectory=rel\n",
+    "[Unit]\nExecStart=/bin/true\n",
+];
+
+#[test]
+fn what_the_real_reader_complains_about_is_told_here() {
+    let mut script = String::new();
+    for (at, text) in ODD.iter().enumerate() {
+        script += &format!("cat > /etc/systemd/system/odd-{at}.service <<'END'\n{text}END\n");
+        script += &format!("systemctl status odd-{at} > /dev/null\n");
+    }
+    let told = console("scratch", &(script + "journalctl -o cat\n"));
+    for (at, text) in ODD.iter().enumerate() {
+        let name = format!("odd-{at}.service");
+        let Some(mut real) = verify(&name, text) else {
+            println!("{SKIPPED}");
+            return;
+        };
+        // Those are systemctl's words.
+        real.retain(|line| !line.starts_with("Unit "));
+        let ours: Vec<String> = told
+            .lines()
+            .filter(|line| line.contains(&name))
+            .map(|line| line.replace("/etc/systemd/system/", ""))
+            .collect();
+        assert!(!ours.is_empty(), "{text}");
+        assert_eq!(ours, real, "{text}");
+    }
+}

@@ -1,0 +1,139 @@
+//! `cargo xtask bench beside-etcd`: the same loads on a real etcd, natively and in the browser, on one
+//! machine, and how many times the real one's figures ours are.
+//!
+//! They take turns, load by load, since a machine's pace drifts; what is told are medians, of the ratios
+//! too. The browser's first seconds of a load do not count: it compiles a module in haste, and well only
+//! what it sees running often, while real etcd is compiled before it starts. The comparison is honest only
+//! with its remark: the real members write to a file system in memory and speak gRPC over loopback sockets;
+//! ours have neither files nor sockets.
+
+use std::collections::BTreeMap;
+use std::process::Stdio;
+
+use anyhow::{Context, Result, bail};
+
+use super::{Row, browser_bench, browser_rows, native_rows, release_page, rows_of};
+use crate::browser;
+use crate::process::{apt_install, cargo, exists, step};
+use crate::workspace::Workspace;
+
+/// Debian's package with the server.
+const PACKAGE: &str = "etcd-server";
+/// Names another etcd than that of the search path (crate `peer` reads it).
+const ETCD_VARIABLE: &str = "ETCD_LAB_REAL_ETCD";
+/// How often each has its turn with each load.
+const TURNS: usize = 3;
+
+pub(super) fn measure(workspace: &Workspace) -> Result<Vec<Row>> {
+    step("a real etcd", ensure)?;
+    step("browser", browser::ensure)?;
+    let dist = release_page(workspace)?;
+    let mut rows = Vec::new();
+    let table = browser_bench(workspace, &dist, &["loads"])?;
+    for line in table.lines().filter_map(|line| line.strip_prefix("load\t")) {
+        let [kind, in_flight, what] = line.split('\t').collect::<Vec<_>>()[..] else {
+            bail!("browser-bench tells its loads in another way now: {line}");
+        };
+        let load = [kind, in_flight];
+        let mut turns = Vec::new();
+        for _ in 0..TURNS {
+            let mut turn = real_rows(workspace, &load)?;
+            turn.extend(native_rows(workspace, &[&["bench"], &load[..]].concat())?);
+            turn.extend(browser_rows(workspace, &dist, &load)?);
+            turns.push(turn);
+        }
+        rows.extend(medians(what, &turns));
+    }
+    let remark = "real etcd: files in memory, gRPC over loopback; ours: neither files nor sockets";
+    println!("\n{remark}");
+    Ok(rows)
+}
+
+/// One row for each mode, in the order of a turn; the first is the real etcd's, which the others are
+/// compared with turn by turn.
+fn medians(what: &str, turns: &[Vec<Row>]) -> Vec<Row> {
+    let mut values: BTreeMap<&str, (Vec<f64>, Vec<f64>)> = BTreeMap::new();
+    for turn in turns {
+        let figures: Vec<(&str, f64)> = turn
+            .iter()
+            .filter(|row| row.what == what)
+            .filter_map(|row| Some((row.mode.as_str(), number(&row.value)?)))
+            .collect();
+        for (mode, figure) in &figures {
+            let (rates, ratios) = values.entry(mode).or_default();
+            rates.push(*figure);
+            ratios.push(figure / figures[0].1);
+        }
+    }
+    let modes = turns.first().into_iter().flatten().filter(|row| row.what == what);
+    let row = |(at, row): (usize, &Row)| {
+        let (rates, ratios) = values.get(row.mode.as_str())?;
+        let ratio = match at {
+            0 => String::new(),
+            _ => format!("  = {:.2} x real", median(ratios)),
+        };
+        let value = format!("{:.0} /s{ratio}", median(rates));
+        Some(Row { what: what.to_owned(), value, mode: row.mode.clone() })
+    };
+    modes.enumerate().filter_map(row).collect()
+}
+
+fn median(values: &[f64]) -> f64 {
+    let mut sorted = values.to_vec();
+    sorted.sort_by(f64::total_cmp);
+    sorted.get(sorted.len() / 2).copied().unwrap_or(f64::NAN)
+}
+
+fn ensure() -> Result<()> {
+    if std::env::var_os(ETCD_VARIABLE).is_some() || exists("etcd") {
+        return Ok(());
+    }
+    println!("   installing {PACKAGE}");
+    apt_install(&[PACKAGE]).with_context(|| format!("{ETCD_VARIABLE} may name an etcd elsewhere"))
+}
+
+fn real_rows(workspace: &Workspace, load: &[&str]) -> Result<Vec<Row>> {
+    let mut command = cargo(&workspace.root);
+    command.args([
+        "run",
+        "--quiet",
+        "--release",
+        "--package",
+        "real-etcd",
+        "--bin",
+        "real-etcd-bench",
+    ]);
+    command.arg("--").args(load);
+    let output = command.stderr(Stdio::inherit()).output()?;
+    let text = String::from_utf8_lossy(&output.stdout);
+    print!("{text}");
+    if !output.status.success() {
+        bail!("real-etcd-bench ended with {}", output.status);
+    }
+    Ok(rows_of(&text, ""))
+}
+
+/// The number that a value begins with.
+fn number(value: &str) -> Option<f64> {
+    value.split(' ').next()?.parse().ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_mode_has_its_median_and_that_of_its_ratios() {
+        let turn = |real: u32, ours: u32| {
+            let row = |what: &str, value: u32, mode: &str| Row {
+                what: what.into(),
+                value: format!("{value} /s, 3.1 times real time"),
+                mode: mode.into(),
+            };
+            vec![row("puts", real, "real"), row("puts", ours, "ours"), row("gets", 1, "ours")]
+        };
+        let rows = medians("puts", &[turn(100, 300), turn(50, 400), turn(200, 350)]);
+        let shown: Vec<_> = rows.iter().map(|row| format!("{}: {}", row.mode, row.value)).collect();
+        assert_eq!(shown, ["real: 100 /s", "ours: 350 /s  = 3.00 x real"]);
+    }
+}

@@ -1,0 +1,94 @@
+//! `cargo xtask test`: everything that belongs to a change, cheapest first, ending at the first failure.
+//!
+//! Clippy looks at each crate as it is compiled for the page or the tests (see [`crate::compiler`]). All
+//! tests are compiled by one cargo call, with the page already built, so that every crate is compiled once
+//! for them (see [`crate::suite`]).
+
+use std::path::Path;
+use std::process::Command;
+use std::time::Instant;
+
+use anyhow::{Context, Result};
+
+use crate::page::{Purpose, build};
+use crate::process::{apt_install, cargo, exists, may_apt, output, run, step, step_times};
+use crate::workspace::Workspace;
+use crate::{axe, browser, deps, suite, tidy};
+
+/// Tells the browser tests where the built page is; without it they are skipped.
+pub const DIST_VARIABLE: &str = "ETCD_LAB_DIST";
+
+/// Takes the place of the usual number where the browser tests take one item of so many; 1 takes all.
+pub const ONE_OF_VARIABLE: &str = "ETCD_LAB_PAGE_ONE_OF";
+
+/// Chooses the cases of every property test. They are the same for each run, so that a change fails for
+/// what it does and not for what chance finds; finding is the work of `cargo xtask soak`.
+const PROPERTY_SEED: (&str, &str) = ("PROPTEST_RNG_SEED", "3");
+
+/// The server of Debian's package, which the tests compare with.
+const REAL_ETCD: &str = "etcd";
+const REAL_ETCD_PACKAGES: [&str; 2] = ["etcd-server", "etcd-client"];
+
+/// The crates that exist for the wasm target only. The page's own code is tested natively too.
+pub const NOT_NATIVE: [&str; 6] =
+    ["--exclude", "lab-wasm", "--exclude", "console-wasm", "--exclude", "jq-wasm"];
+
+/// What it makes is committed with its sums, which `tidy` compares; it is tried in `cargo xtask soak`.
+pub const GENERATOR: &str = "codegen";
+
+/// Runs every step.
+///
+/// # Errors
+/// The first step that fails.
+pub fn test(workspace: &Workspace) -> Result<()> {
+    let start = Instant::now();
+    let root = &workspace.root;
+    step("tools", || tools(root))?;
+    step("formatting", || run(cargo(root).args(["fmt", "--all", "--check"])))?;
+    step("tidy", || tidy::check(root))?;
+    step("dependencies: licences, sources, bans", || deps::check(root))?;
+    step("browser", browser::ensure)?;
+    step("etcd, to compare with", real_etcd)?;
+    let axe = step("accessibility checker", || axe::find_or_fetch(&workspace.scratch("axe")))?;
+    let page = workspace.scratch("test");
+    build(workspace, Purpose::Test, &page)?;
+    let mut env = vec![
+        (PROPERTY_SEED.0.to_owned(), PROPERTY_SEED.1.to_owned()),
+        (DIST_VARIABLE.to_owned(), page.display().to_string()),
+    ];
+    env.extend(axe.map(|script| (axe::VARIABLE.to_owned(), script.display().to_string())));
+    let tested = step("tests", || {
+        let packages = ["--workspace", "--exclude", GENERATOR];
+        suite::run(workspace, &[&packages, &NOT_NATIVE[..]].concat(), &env)
+    });
+    println!("\nThe steps:\n{}", step_times());
+    tested?;
+    println!("cargo xtask test: passed in {:.0} s", start.elapsed().as_secs_f64());
+    Ok(())
+}
+
+/// The tests against a real etcd are skipped, in one line, where there is none.
+fn real_etcd() -> Result<()> {
+    if exists(REAL_ETCD) && exists("etcdctl") {
+        println!("   {REAL_ETCD} is there");
+    } else if may_apt()
+        && let Err(error) = apt_install(&REAL_ETCD_PACKAGES)
+    {
+        println!("   not installed, so not compared with: {error:#}");
+    }
+    Ok(())
+}
+
+/// A minimal installation of Rust has neither rustfmt nor clippy.
+fn tools(root: &Path) -> Result<()> {
+    for (subcommand, component) in [("fmt", "rustfmt"), ("clippy", "clippy")] {
+        let version = || output(cargo(root).args([subcommand, "--version"]));
+        if version().is_err() && exists("rustup") {
+            let mut command = Command::new("rustup");
+            run(command.args(["component", "add", component]).current_dir(root))?;
+        }
+        let version = version().with_context(|| format!("please install {component}"))?;
+        println!("   {}", version.trim());
+    }
+    Ok(())
+}

@@ -1,0 +1,237 @@
+//! `cargo xtask soak`: what belongs to no single change because it takes too long, in parts of less than an
+//! hour.
+
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+use anyhow::{Context, Result, bail};
+
+use crate::check::{DIST_VARIABLE, GENERATOR, ONE_OF_VARIABLE};
+use crate::compiler::environment;
+use crate::page::{Purpose, build};
+use crate::process::{cargo, exists, output, run, step, step_times};
+use crate::workspace::{Crate, Workspace, crates};
+use crate::{axe, browser, package};
+
+/// Seeds of the long simulation, and the virtual time of each.
+const SEEDS: &str = "1..1000";
+const SIMULATED: &str = "30s";
+/// Those of rolling upgrades on machines.
+const UPGRADES: &str = "1..300";
+/// Those over Kubernetes, of which each takes longer.
+const KUBERNETES: &str = "1..40";
+/// Those over clusters that kubeadm has made, and their scenes.
+const MADE: &str = "1..12";
+const SCENES: [&str; 2] = ["kubeadm", "kubeadm-ha"];
+const PROPERTY_LIBRARY: &str = "proptest";
+/// Cases of each property test, where `cargo xtask test` takes some hundreds. Each run takes others, so that what
+/// one of them passes over is left to the next.
+const PROPERTY_CASES: &str = "5000";
+
+type Part = fn(&Workspace) -> Result<()>;
+
+/// Every part: name, what it does, how.
+const PARTS: [(&str, &str, Part); 6] = [
+    (
+        "simulation",
+        "1,000 seeds under all checkers, as many on machines, and some over Kubernetes",
+        simulation,
+    ),
+    ("generator", "what makes the code of the protocols", generator),
+    ("properties", "many cases of each property test", properties),
+    ("page", "the page of visitors in a real browser, with all lessons and recordings", page),
+    ("releases", "requests and files beside real etcd of newer releases", releases),
+    ("install", "the installed program and the npm package, in a real browser", install),
+];
+
+/// Runs the named parts, or all of them.
+///
+/// # Errors
+/// The first that fails, or a name that is none.
+pub fn soak(workspace: &Workspace, names: &[&str]) -> Result<()> {
+    for name in names {
+        if !PARTS.iter().any(|(known, ..)| known == name) {
+            let known: Vec<_> =
+                PARTS.iter().map(|(name, what, _)| format!("  {name:<12} {what}")).collect();
+            bail!("unknown part: {name}; there are\n{}", known.join("\n"));
+        }
+    }
+    for (name, what, part) in PARTS {
+        if names.is_empty() || names.contains(&name) {
+            step(&format!("{name}: {what}"), || part(workspace))?;
+        }
+    }
+    println!("\nThe steps:\n{}", step_times());
+    Ok(())
+}
+
+/// A failed seed prints the command that replays it.
+fn simulation(workspace: &Workspace) -> Result<()> {
+    let simulate = |options: &[&str]| {
+        let mut command = cargo(&workspace.root);
+        command.args(["run", "--release", "--locked", "--package", "etcd-lab", "--", "sim"]);
+        run(command.args(["--for", SIMULATED]).args(options))
+    };
+    simulate(&["--seeds", SEEDS])?;
+    simulate(&["--seeds", SEEDS, "--machines", "1"])?;
+    simulate(&["--seeds", UPGRADES, "--machines", "1", "--upgrades", "1"])?;
+    simulate(&["--seeds", KUBERNETES, "--kubernetes", "1"])?;
+    SCENES.iter().try_for_each(|scene| simulate(&["--seeds", MADE, "--scene", scene]))
+}
+
+/// The generator is compiled here alone, so clippy looks at it here.
+fn generator(workspace: &Workspace) -> Result<()> {
+    let mut clippy = cargo(&workspace.root);
+    clippy.args(["clippy", "--locked", "--package", GENERATOR, "--all-targets"]);
+    run(clippy.args(["--", "-D", "warnings"]))?;
+    let mut tests = cargo(&workspace.root);
+    run(tests.args(["test", "--locked", "--package", GENERATOR]))
+}
+
+/// Only crates that have such tests are compiled: of the others an optimised build takes longer than all
+/// cases together.
+fn properties(workspace: &Workspace) -> Result<()> {
+    let mut command = cargo(&workspace.root);
+    command.args(["test", "--release", "--locked", "--no-fail-fast"]);
+    for krate in with_properties(&workspace.root)? {
+        command.args(["--package", &krate.name]);
+    }
+    run(command.env("PROPTEST_CASES", PROPERTY_CASES))
+}
+
+/// The crates that name the library for such tests.
+fn with_properties(root: &Path) -> Result<Vec<Crate>> {
+    let has_some =
+        |krate: &Crate| krate.manifest.lines().any(|line| line.starts_with(PROPERTY_LIBRARY));
+    Ok(crates(root)?.into_iter().filter(has_some).collect())
+}
+
+/// All tests in a browser on the page as visitors get it, and the whole of what a test run takes a part of.
+fn page(workspace: &Workspace) -> Result<()> {
+    browser::ensure()?;
+    let page = workspace.scratch("visitors");
+    build(workspace, Purpose::Release, &page)?;
+    let mut env = vec![(DIST_VARIABLE, page.into_os_string()), (ONE_OF_VARIABLE, "1".into())];
+    let axe = axe::find_or_fetch(&workspace.scratch("axe"))?;
+    env.extend(axe.map(|script| (axe::VARIABLE, script.into_os_string())));
+    let mut command = cargo(&workspace.root);
+    command.args(["test", "--locked", "--package", "etcd-lab-tests", "--test", "browser", "--"]);
+    command.args(["--test-threads=1", "--nocapture"]);
+    run(command.envs(env).envs(environment(workspace)?))
+}
+
+/// Releases that no usual package has: their programs are built here, where `go` is installed.
+const BUILT_RELEASES: [&str; 2] = ["v3.6.17", "v3.7.4"];
+
+/// What `cargo xtask test` does beside the etcd that the machine has.
+fn releases(workspace: &Workspace) -> Result<()> {
+    if !exists("go") {
+        println!("   skipped: no go is installed, so there is no etcd 3.6 and 3.7");
+        return Ok(());
+    }
+    for release in BUILT_RELEASES {
+        let dir = workspace.scratch(&format!("etcd-{release}"));
+        if !dir.join("go.mod").is_file() {
+            fs::create_dir_all(&dir)?;
+            run(Command::new("go").args(["mod", "init", "programs"]).current_dir(&dir))?;
+        }
+        for (program, module) in
+            [("etcd", "server"), ("etcdctl", "etcdctl"), ("etcdutl", "etcdutl")]
+        {
+            let module = format!("go.etcd.io/etcd/{module}/v3");
+            let wanted = format!("{module}@{release}");
+            run(Command::new("go").args(["get", "-tool", &wanted]).current_dir(&dir))?;
+            let build = ["build", "-o", &format!("bin/{program}"), &module];
+            run(Command::new("go").args(build).current_dir(&dir))?;
+        }
+        let mut command = cargo(&workspace.root);
+        command.args(["test", "--locked", "--package", "etcd-lab-tests", "--test", "native"]);
+        command.args(["--", "--test-threads=1", "--nocapture", "real_"]);
+        command.envs(environment(workspace)?);
+        run(command.env("ETCD_LAB_REAL_ETCD", dir.join("bin/etcd")))?;
+    }
+    Ok(())
+}
+
+/// The checkout's `.cargo/config.toml` has it.
+const CHECKOUT_VARIABLE: &str = "ETCD_LAB_CHECKOUT";
+
+/// Installs as the README says, from the last commit, and lets crate `tests` try what came out.
+fn install(workspace: &Workspace) -> Result<()> {
+    if !exists("npm") {
+        bail!("npm is not installed, and one of the two packages is npm's: please install Node.js");
+    }
+    browser::ensure()?;
+    let root = &workspace.root;
+    let folder = workspace.scratch("installed");
+    let _ = fs::remove_dir_all(&folder);
+    fs::create_dir_all(&folder)?;
+    let target = folder.join("target");
+    let cargo_install = || {
+        let mut command = cargo(&folder);
+        command.args(["install", "--locked", "--git", &format!("file://{}", root.display())]);
+        command
+            .args(["etcd-lab", "--force", "--root"])
+            .arg(&folder)
+            .arg("--target-dir")
+            .arg(&target);
+        // What cargo has set for this program it would not set in a terminal.
+        command.env_remove(CHECKOUT_VARIABLE);
+        command
+    };
+    step("cargo install", || run(&mut cargo_install()))?;
+    let program = folder.join("bin").join(format!("etcd-lab{}", std::env::consts::EXE_SUFFIX));
+    println!("   {} bytes", fs::metadata(&program).context("the installed program")?.len());
+    step("cargo install where the checkout was built", || {
+        let mut build = cargo(root);
+        build.args(["build", "--release", "--locked", "--package", "etcd-lab", "--target-dir"]);
+        run(build.arg(&target))?;
+        let refused = cargo_install().output()?;
+        let text = String::from_utf8_lossy(&refused.stderr);
+        if refused.status.success() || !text.contains("holds a build of") {
+            bail!("cargo has installed an old build, or gives no reason:\n{text}");
+        }
+        fs::remove_dir_all(&target).context("cannot remove what was built")
+    })?;
+    package::package(workspace)?;
+    let archive = package::npm_archive(workspace);
+    step("npm install", || {
+        let mut command = std::process::Command::new("npm");
+        command.args(["install", "--no-audit", "--no-fund", "--prefix"]).arg(&folder);
+        output(command.arg(&archive)).map(drop)
+    })?;
+    let mut command = cargo(root);
+    command.args([
+        "test",
+        "--locked",
+        "--package",
+        "etcd-lab-tests",
+        "--test",
+        "browser",
+        "installed::",
+    ]);
+    command.env("ETCD_LAB_INSTALLED", program).env("ETCD_LAB_NPM", &folder);
+    run(command.env_remove(DIST_VARIABLE).envs(environment(workspace)?))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_crate_with_property_tests_is_found() {
+        let root = Workspace::find().unwrap().root;
+        let found = with_properties(&root).unwrap();
+        let has_some = |krate: &Crate| {
+            let files = crate::workspace::files_below(&krate.dir).unwrap();
+            let sources = files.iter().filter(|file| file.extension().is_some_and(|e| e == "rs"));
+            sources.into_iter().any(|file| fs::read_to_string(file).unwrap().contains("proptest!"))
+        };
+        let names: Vec<&str> = found.iter().map(|krate| krate.name.as_str()).collect();
+        assert!(names.contains(&"mvcc") && !names.contains(&"site"), "{names:?}");
+        for krate in &found {
+            assert!(has_some(krate), "{} has none", krate.name);
+        }
+    }
+}

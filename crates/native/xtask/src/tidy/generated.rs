@@ -1,0 +1,87 @@
+//! Generated code is what was made of its sources: both are in a list of sums that the generator writes
+//! (`cargo run -p codegen`). So a test run need not compile the generator; `cargo xtask soak properties`
+//! does, and makes the code again.
+
+use std::fmt::Write;
+use std::path::Path;
+
+use anyhow::Result;
+use sha2::{Digest, Sha256};
+
+use super::Source;
+
+/// As `sha256sum` writes them: a sum, two spaces, a path from the root.
+pub const SUMS: &str = "crates/etcd/proto/src/gen/SHA256SUMS";
+/// Whatever lies here is in the list.
+const SUMMED: [&str; 3] =
+    ["crates/native/codegen/src/", "crates/etcd/proto/proto/", "crates/etcd/proto/src/gen/"];
+
+/// The list as it should be for the files below `root`.
+///
+/// # Errors
+/// When one cannot be read.
+pub fn sums(root: &Path) -> Result<String> {
+    Ok(lines(&super::read(root)?.0).join("\n") + "\n")
+}
+
+/// A line for each file that takes part, ordered by path.
+fn lines(sources: &[Source]) -> Vec<String> {
+    let summed = |source: &&Source| {
+        source.path != SUMS && SUMMED.iter().any(|folder| source.path.starts_with(folder))
+    };
+    let mut lines: Vec<String> = sources.iter().filter(summed).map(line).collect();
+    lines.sort_by(|a, b| a[64..].cmp(&b[64..]));
+    lines
+}
+
+/// Files that are no longer what the list says, or are not in it.
+pub fn findings(sources: &[Source]) -> Vec<String> {
+    let lines = lines(sources);
+    let listed = sources.iter().find(|source| source.path == SUMS);
+    let listed: Vec<&str> = listed.map_or("", |source| &source.text).lines().collect();
+    let stale = lines.iter().filter(|line| !listed.contains(&line.as_str()));
+    let gone = listed.iter().filter(|listed| !lines.iter().any(|line| line == *listed));
+    let paths = stale.map(String::as_str).chain(gone.copied()).filter_map(|line| line.get(66..));
+    let mut found: Vec<String> = paths
+        .map(|path| format!("{path}:1: not what {SUMS} says: run `cargo run -p codegen`"))
+        .collect();
+    found.sort();
+    found.dedup();
+    found
+}
+
+fn line(source: &Source) -> String {
+    let mut line = String::new();
+    for byte in Sha256::digest(&source.text) {
+        let _ = write!(line, "{byte:02x}");
+    }
+    line + "  " + &source.path
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_changed_source_and_a_changed_result_are_found() {
+        let source = |path: &str, text: &str| Source { path: path.into(), text: text.into() };
+        let mut sources = vec![
+            source("crates/etcd/proto/proto/kv.proto", "message KeyValue {}"),
+            source("crates/etcd/proto/src/gen/mvccpb.rs", "pub struct KeyValue {}"),
+            source("crates/etcd/proto/src/lib.rs", "//! Not made by anyone."),
+        ];
+        let sums: Vec<String> = sources[..2].iter().map(line).collect();
+        sources.push(source(SUMS, &(sums.join("\n") + "\n")));
+        assert_eq!(findings(&sources), Vec::<String>::new());
+        for (at, path) in
+            [(0, "crates/etcd/proto/proto/kv.proto"), (1, "crates/etcd/proto/src/gen/mvccpb.rs")]
+        {
+            let text = std::mem::replace(&mut sources[at].text, "changed".into());
+            let found = findings(&sources);
+            assert!(found.len() == 1 && found[0].starts_with(path), "{found:?}");
+            sources[at].text = text;
+        }
+        sources.remove(0);
+        assert_eq!(findings(&sources).len(), 1, "a source that is gone");
+    }
+}

@@ -1,0 +1,201 @@
+//! Rooms inside a crate: what the files of a folder may not name, so that its doors stay its only ways out.
+//!
+//! A name counts however it is written: in a `use` with groups, by `super`, or where it is used. Tests at
+//! the end of a file may name what they like.
+
+use super::Source;
+use super::mask::mask_without_tests;
+
+/// A folder, or one file.
+struct Room {
+    path: &'static str,
+    /// Paths that its code may not name, nor anything below them.
+    closed: &'static [&'static str],
+    /// What it may name all the same.
+    doors: &'static [&'static str],
+}
+
+const ROOMS: &[Room] = &[
+    Room {
+        path: "crates/etcd/member/src/consensus/",
+        closed: &[
+            "crate::body",
+            "crate::member",
+            "crate::peers",
+            "crate::services",
+            "crate::state",
+            "auth",
+            "bolt",
+            "mvcc",
+            "proto::etcdserverpb",
+            "proto::Status",
+            "v2store",
+        ],
+        doors: &[],
+    },
+    Room {
+        path: "crates/etcd/member/src/state/",
+        closed: &[
+            "crate::CallId",
+            "crate::Input",
+            "crate::Output",
+            "crate::chance",
+            "crate::consensus",
+            "crate::io::Input",
+            "crate::io::Output",
+            "crate::member",
+            "crate::outbox",
+            "crate::peers",
+            "crate::services",
+            "raft",
+        ],
+        doors: &[],
+    },
+    Room {
+        path: "crates/etcd/member/src/services/",
+        closed: &[
+            "crate::Output",
+            "crate::consensus",
+            "crate::io",
+            "crate::member",
+            "crate::outbox",
+            "bolt",
+            "raft",
+            "wal",
+        ],
+        doors: &["crate::consensus::Standing", "crate::outbox::Answers"],
+    },
+];
+
+/// Findings in one file.
+pub fn findings(source: &Source) -> Vec<String> {
+    if !source.is_rust() {
+        return Vec::new();
+    }
+    let rooms = ROOMS.iter().filter(|room| source.path.starts_with(room.path));
+    rooms.flat_map(|room| room_findings(room, &source.path, &source.text)).collect()
+}
+
+fn room_findings(room: &Room, path: &str, text: &str) -> Vec<String> {
+    let is_below = |name: &str, place: &&&str| {
+        name.strip_prefix(**place).is_some_and(|rest| rest.is_empty() || rest.starts_with("::"))
+    };
+    let mut found = Vec::new();
+    for (line, name) in names(&module(path), &mask_without_tests(text)) {
+        let is_door = room.doors.iter().any(|door| is_below(&name, &door));
+        if !is_door && room.closed.iter().any(|place| is_below(&name, &place)) {
+            found.push(format!("{path}:{line}: {} may not name {name}", room.path));
+        }
+    }
+    found
+}
+
+/// The module that a file is, from its crate on.
+fn module(path: &str) -> Vec<String> {
+    let inside = path.split_once("/src/").map_or(path, |(_, inside)| inside);
+    let inside = inside.trim_end_matches(".rs").trim_end_matches("/mod");
+    std::iter::once("crate").chain(inside.split('/')).map(str::to_owned).collect()
+}
+
+/// Every path of more than one part that the code names, and each `use`, with its line.
+fn names(module: &[String], code: &str) -> Vec<(usize, String)> {
+    let mut found = Vec::new();
+    let (mut line, mut at) = (1, 0);
+    // Where each open brace of a `use` began: the path before it.
+    let mut groups: Vec<Vec<String>> = Vec::new();
+    let mut path: Vec<String> = Vec::new();
+    let mut in_use = false;
+    while let Some(next) = code[at..].chars().next() {
+        let word: String =
+            code[at..].chars().take_while(|c| c.is_alphanumeric() || *c == '_').collect();
+        if !word.is_empty() {
+            at += word.len();
+            match word.as_str() {
+                "use" => in_use = true,
+                _ => path.push(word),
+            }
+            continue;
+        }
+        at += next.len_utf8();
+        if next == ':' && code[at..].starts_with(':') {
+            at += 1;
+            continue;
+        }
+        if in_use && next == '{' {
+            groups.push(groups.last().into_iter().flatten().chain(&path).cloned().collect());
+            path.clear();
+            continue;
+        }
+        if !path.is_empty() {
+            let full: Vec<String> =
+                groups.last().into_iter().flatten().cloned().chain(path.drain(..)).collect();
+            if in_use || full.len() > 1 {
+                found.push((line, resolved(module, full)));
+            }
+        }
+        match next {
+            '\n' => line += 1,
+            '}' if in_use => drop(groups.pop()),
+            ';' => (in_use, groups) = (false, Vec::new()),
+            _ => {}
+        }
+    }
+    found
+}
+
+/// A path as seen from the crate.
+fn resolved(module: &[String], path: Vec<String>) -> String {
+    let ups = path.iter().take_while(|part| *part == "super").count();
+    if ups == 0 {
+        return path.join("::");
+    }
+    let above = &module[..module.len().saturating_sub(ups)];
+    [above, &path[ups..]].concat().join("::")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const ROOM: Room = Room {
+        path: "crates/house/src/kitchen/",
+        closed: &["crate::cellar", "fire"],
+        doors: &["crate::cellar::Wine"],
+    };
+
+    #[test]
+    fn a_closed_place_is_found_however_it_is_named() {
+        for (text, count) in [
+            ("use crate::cellar::Coal;", 1),
+            ("use crate::{bread, cellar::{Coal, Wine}};", 1),
+            ("use crate::{\n    bread,\n    cellar,\n};", 1),
+            ("use super::super::cellar::Coal;", 1),
+            ("fn f() { crate::cellar::dig() }", 1),
+            ("fn f(heat: fire::Heat) {}", 1),
+            ("use fire;", 1),
+            ("use crate::cellar::Wine;", 0),
+            ("use crate::cellar_door;", 0),
+            ("use super::cellar::Shelf;", 0),
+            ("use self::stove; // crate::cellar", 0),
+            ("let fire = 1;", 0),
+            ("fn f() {}\n\n#[cfg(test)]\nmod tests {\n    use crate::cellar::Coal;\n}\n", 0),
+        ] {
+            let found = room_findings(&ROOM, "crates/house/src/kitchen/stove.rs", text);
+            assert_eq!(found.len(), count, "{text}: {found:?}");
+        }
+    }
+
+    #[test]
+    fn a_planted_breach_is_told_with_its_place() {
+        let text = "//! KV.\n\nuse crate::{\n    Micros,\n    member::Running,\n};\n".to_owned();
+        let breach = |path: &str| findings(&Source { path: path.into(), text: text.clone() });
+        assert_eq!(
+            breach("crates/etcd/member/src/services/kv.rs"),
+            [
+                "crates/etcd/member/src/services/kv.rs:5: crates/etcd/member/src/services/ may not name \
+              crate::member::Running"
+            ]
+        );
+        assert!(breach("crates/etcd/member/src/member/apply.rs").is_empty());
+    }
+}

@@ -1,0 +1,201 @@
+//! The page's words: which the sources say, and what other languages have for them.
+//!
+//! In Rust a text of the page is a literal within `say(...)`, `fill(...)`, `plural(...)` or `texts(...)`; in
+//! `boot.js` one within `say(...)`; in `index.html` what an element with `data-say` holds. A language is a
+//! file under `web/words/`: each English text on a line of its own, the other one below it, with spaces
+//! before it. Crate `bundle` makes tables of them.
+
+use crate::tidy::Source;
+use crate::tidy::mask::{mask_without_tests, skip};
+use std::collections::BTreeMap;
+
+/// Where languages are.
+pub const FOLDER: &str = "web/words/";
+
+/// In whose literals the page's texts are.
+const CALLS: [&str; 4] = ["say", "fill", "plural", "texts"];
+/// Folders of the page's sources.
+pub const PLACES: [&str; 2] = ["web/src/", "crates/page/draw/src/"];
+
+/// Every English text with the first place that says it, as `path:line`.
+pub type Texts = BTreeMap<String, String>;
+
+/// One text of a language.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Entry {
+    /// Line of the English text, from 1.
+    pub line: usize,
+    pub english: String,
+    /// Empty where it is missing.
+    pub other: String,
+}
+
+/// All texts of the page.
+pub fn texts(sources: &[Source]) -> Texts {
+    let mut texts = Texts::new();
+    for source in sources {
+        let found = match source.path.as_str() {
+            "index.html" => marked(&source.text),
+            "web/boot.js" => said_in_js(&source.text),
+            path if source.is_rust() && PLACES.iter().any(|place| path.starts_with(place)) => {
+                said(&source.text)
+            }
+            _ => continue,
+        };
+        for (at, text) in found {
+            let line = 1 + source.text.chars().take(at).filter(|c| *c == '\n').count();
+            texts.entry(text).or_insert_with(|| format!("{}:{line}", source.path));
+        }
+    }
+    texts
+}
+
+/// Reads a language; comments begin with `#`.
+pub fn entries(text: &str) -> Vec<Entry> {
+    let mut entries: Vec<Entry> = Vec::new();
+    for (number, line) in text.lines().enumerate() {
+        match (line.strip_prefix(' '), entries.last_mut()) {
+            _ if line.starts_with('#') || line.trim().is_empty() => {}
+            (Some(other), Some(entry)) if entry.other.is_empty() => {
+                entry.other = other.trim().into();
+            }
+            _ => {
+                let english = line.trim().into();
+                entries.push(Entry { line: number + 1, english, other: String::new() });
+            }
+        }
+    }
+    entries
+}
+
+/// The code of the language that a file has.
+pub fn language(source: &Source) -> Option<&str> {
+    source.path.strip_prefix(FOLDER)?.strip_suffix(".txt")
+}
+
+/// A text to be said has a word or a place for a value; a key or a sign is the same everywhere.
+pub fn is_text(text: &str) -> bool {
+    let letters: Vec<bool> = text.chars().map(char::is_alphabetic).collect();
+    letters.windows(2).any(|two| two[0] && two[1]) || text.contains("{0}")
+}
+
+/// Literals within the calls, each with its place in characters.
+fn said(text: &str) -> Vec<(usize, String)> {
+    let chars: Vec<char> = text.chars().collect();
+    let code: Vec<char> = mask_without_tests(text).chars().collect();
+    let mut found = Vec::new();
+    for name in CALLS {
+        let name: Vec<char> = name.chars().chain(['(']).collect();
+        for at in 0..code.len().saturating_sub(name.len()) {
+            let is_word = at > 0 && (code[at - 1].is_alphanumeric() || code[at - 1] == '_');
+            if code[at..].starts_with(&name) && !is_word {
+                found.extend(literals(&chars, &code, at + name.len()));
+            }
+        }
+    }
+    found
+}
+
+/// The literals up to the closing parenthesis, but for patterns.
+fn literals(chars: &[char], code: &[char], from: usize) -> Vec<(usize, String)> {
+    let (mut found, mut depth, mut at) = (Vec::new(), 1, from);
+    while at < code.len() && depth > 0 {
+        let end = skip(chars, at);
+        if end == at {
+            depth += i32::from(code[at] == '(') - i32::from(code[at] == ')');
+            at += 1;
+            continue;
+        }
+        let after: String = code[end..].iter().skip_while(|c| c.is_whitespace()).take(2).collect();
+        let is_pattern = after == "=>" || after.starts_with('|');
+        if chars[at] == '"' && !is_pattern {
+            let text = unescaped(&chars[at + 1..end - 1]);
+            found.extend(is_text(&text).then_some((at, text)));
+        }
+        at = end;
+    }
+    found
+}
+
+/// What a Rust literal stands for.
+pub(crate) fn unescaped(literal: &[char]) -> String {
+    let (mut text, mut rest) = (String::new(), literal.iter().copied().peekable());
+    while let Some(c) = rest.next() {
+        if c != '\\' {
+            text.push(c);
+            continue;
+        }
+        match rest.next() {
+            Some('n') => text.push('\n'),
+            Some('t') => text.push('\t'),
+            Some('u') => {
+                let code: String = rest.by_ref().skip(1).take_while(|c| *c != '}').collect();
+                text.extend(u32::from_str_radix(&code, 16).ok().and_then(char::from_u32));
+            }
+            // The literal goes on with the next line's first word.
+            Some('\n') => while rest.next_if(|c| c.is_whitespace()).is_some() {},
+            Some(other) => text.push(other),
+            None => {}
+        }
+    }
+    text
+}
+
+fn said_in_js(text: &str) -> Vec<(usize, String)> {
+    let chars: Vec<char> = text.chars().collect();
+    let call: Vec<char> = "say(".chars().collect();
+    let starts = (0..chars.len()).filter(|at| chars[*at..].starts_with(&call));
+    let literal = |at: usize| {
+        let quote = *chars.get(at + 4).filter(|c| ['"', '\''].contains(*c))?;
+        let text: String = chars[at + 5..].iter().take_while(|c| **c != quote).collect();
+        Some((at, text))
+    };
+    starts.filter_map(literal).collect()
+}
+
+/// What elements with `data-say` hold.
+fn marked(html: &str) -> Vec<(usize, String)> {
+    let text = |(at, _): (usize, &str)| {
+        let inner = html[at..].split_once('>')?.1;
+        let text = inner.split('<').next()?.trim();
+        Some((html[..at].chars().count(), text.to_string()))
+    };
+    html.match_indices(" data-say").filter_map(text).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn found(path: &str, text: &str) -> Vec<String> {
+        let source = Source { path: path.into(), text: text.into() };
+        texts(&[source]).into_keys().collect()
+    }
+
+    #[test]
+    fn texts_are_found_wherever_they_are_said() {
+        for (text, expected) in [
+            ("say(\"Close\")", vec!["Close"]),
+            ("language.fill(\"{0} of {1}\", &[&\"x\"])", vec!["{0} of {1}"]),
+            ("say(match a { \"key\" => \"Yes\", \"b\" | \"cc\" => \"No\" })", vec!["No", "Yes"]),
+            ("texts([(\".\", \"next event\"), (\"v2\", \"\")])", vec!["next event"]),
+            ("say(\"a \\\n   b\\u{2019}s \\\"own\\\"\")", vec!["a b\u{2019}s \"own\""]),
+            ("essay(\"Close\") // say(\"Never\")", vec![]),
+            ("say(text); other(\"Close\")", vec![]),
+            ("#[cfg(test)]\nmod tests { say(\"Close\") }", vec![]),
+        ] {
+            assert_eq!(found("web/src/a.rs", text), expected, "{text}");
+        }
+        assert_eq!(found("crates/etcd/member/src/a.rs", "say(\"Close\")"), Vec::<String>::new());
+        assert_eq!(found("web/boot.js", "say('It failed: {0}', why)"), ["It failed: {0}"]);
+        assert_eq!(found("index.html", "<p class=\"a\" data-say> Soon </p><p>m1</p>"), ["Soon"]);
+    }
+
+    #[test]
+    fn a_language_is_pairs_of_lines() {
+        let read = entries("# Deutsch\nClose\n    Schließen\n\nOpen\nName\n  Name\n");
+        let read: Vec<(usize, &str, &str)> =
+            read.iter().map(|entry| (entry.line, &*entry.english, &*entry.other)).collect();
+        assert_eq!(read, [(2, "Close", "Schließen"), (5, "Open", ""), (6, "Name", "Name")]);
+    }
+}

@@ -1,0 +1,370 @@
+//! Expansion of words: substitutions, field splitting, globbing. What `$name` and `${...}` stand for is in
+//! [`crate::params`].
+
+use std::borrow::Cow;
+use std::future::Future;
+use std::pin::Pin;
+use std::rc::Rc;
+
+use executor::pipe;
+use posix::{Fd, Io, Reader, carry, path, pattern, uncarry};
+
+use crate::flags::{
+    BRACEEXPAND, DOTGLOB, ERREXIT, FAILGLOB, INHERIT_ERREXIT, NOCASEGLOB, NOGLOB, NULLGLOB,
+};
+use crate::interp::PIPE_BYTES;
+use crate::lang::ast::*;
+use crate::shell::{Flow, Shell, TEXT_BYTES_MAX, UNBOUND};
+use crate::{arith, braces, glob, interp};
+
+/// A stretch of expanded text.
+#[derive(Clone, Debug)]
+pub(crate) struct Piece {
+    pub(crate) text: String,
+    /// Protected from globbing and splitting.
+    pub(crate) quoted: bool,
+    /// Came from an unquoted expansion, so it is split into fields.
+    pub(crate) split: bool,
+    /// A field ends after this piece (`"$@"`).
+    pub(crate) last: bool,
+}
+
+pub(crate) fn piece(text: impl Into<String>, quoted: bool, split: bool) -> Piece {
+    Piece { text: text.into(), quoted, split, last: false }
+}
+
+pub(crate) type Pieces = Result<Vec<Piece>, Flow>;
+
+/// Descriptors of process substitutions count down from here, as in bash.
+const FIRST_PROCESS: u32 = 63;
+
+impl Shell {
+    /// Words of a command: split and globbed.
+    pub(crate) async fn fields(&mut self, words: &[Word], io: &Io) -> Result<Vec<String>, Flow> {
+        let mut fields = Vec::new();
+        let braces = self.switches.has(BRACEEXPAND);
+        for word in words {
+            let words = if braces { braces::expand(word) } else { vec![Cow::Borrowed(word)] };
+            for word in words {
+                self.word_fields(&word, io, &mut fields).await?;
+            }
+        }
+        Ok(fields)
+    }
+
+    async fn word_fields(
+        &mut self,
+        word: &Word,
+        io: &Io,
+        fields: &mut Vec<String>,
+    ) -> Result<(), Flow> {
+        let pieces = self.pieces(word, false, io).await?;
+        for field in split(&pieces, self.ifs()) {
+            if !field.glob || self.switches.has(NOGLOB) {
+                fields.push(field.text);
+                continue;
+            }
+            let found = self.glob(&field.pattern).await;
+            match found.is_empty() {
+                false => fields.extend(found),
+                true if self.switches.has(FAILGLOB) => {
+                    self.complain(io, format!("no match: {}", field.text)).await;
+                    return Err(self.abandon());
+                }
+                true if self.switches.has(NULLGLOB) => {}
+                true => fields.push(field.text),
+            }
+        }
+        Ok(())
+    }
+
+    async fn glob(&self, pattern: &str) -> Vec<String> {
+        let plain = pattern.find(['*', '?', '[']).map_or(pattern, |at| &pattern[..at]);
+        let folder = plain.rfind('/').map_or("", |at| &plain[..at]);
+        let folder = uncarry(if folder.is_empty() { plain } else { folder });
+        self.kernel.fetch_data_dirs(&[path::normal(&self.cwd, folder)]).await;
+        let wish =
+            glob::Wish { hidden: self.switches.has(DOTGLOB), fold: self.switches.has(NOCASEGLOB) };
+        glob::expand(self.kernel.files(), &self.cwd, pattern, wish)
+    }
+
+    /// A word as one string, as in assignments and redirections.
+    pub(crate) async fn text(&mut self, word: &Word, io: &Io) -> Result<String, Flow> {
+        let mut text = String::new();
+        let pieces = self.pieces(word, false, io).await?;
+        let count = pieces.len();
+        for (at, piece) in pieces.into_iter().enumerate() {
+            text.push_str(&piece.text);
+            if piece.last && at + 1 < count {
+                text.push(' ');
+            }
+        }
+        if text.len() > TEXT_BYTES_MAX {
+            self.complain(io, "xrealloc: cannot allocate memory").await;
+            return Err(Flow::Fatal(2));
+        }
+        Ok(text)
+    }
+
+    /// A word as a shell pattern, quoted characters protected.
+    pub(crate) async fn pattern(&mut self, word: &Word, io: &Io) -> Result<String, Flow> {
+        let pieces = self.pieces(word, false, io).await?;
+        Ok(pieces
+            .into_iter()
+            .map(|piece| if piece.quoted { pattern::escape(&piece.text) } else { piece.text })
+            .collect())
+    }
+
+    /// A word as an extended regular expression, quoted characters protected.
+    pub(crate) async fn expression(&mut self, word: &Word, io: &Io) -> Result<String, Flow> {
+        let mut text = String::new();
+        for piece in self.pieces(word, false, io).await? {
+            for c in piece.text.chars() {
+                if piece.quoted && "\\.[]{}()*+?^$|".contains(c) {
+                    text.push('\\');
+                }
+                text.push(c);
+            }
+        }
+        Ok(text)
+    }
+
+    pub(crate) fn pieces<'a>(
+        &'a mut self,
+        word: &'a [Part],
+        quoted: bool,
+        io: &'a Io,
+    ) -> Pin<Box<dyn Future<Output = Pieces> + 'a>> {
+        Box::pin(async move {
+            let mut pieces = Vec::new();
+            for part in word {
+                match part {
+                    Part::Literal(text) => pieces.push(piece(text, quoted, false)),
+                    Part::Quoted(text) => pieces.push(piece(text, true, false)),
+                    Part::Tilde => {
+                        pieces.push(piece(self.var("HOME").unwrap_or("~"), true, false));
+                    }
+                    Part::Double(inner) => {
+                        let inner_pieces = self.pieces(inner, true, io).await?;
+                        let only_list = matches!(inner.as_slice(), [Part::Param(p)] if p.is_list());
+                        if inner_pieces.is_empty() && !only_list {
+                            pieces.push(piece("", true, false));
+                        }
+                        pieces.extend(inner_pieces);
+                    }
+                    Part::Command(list) => {
+                        let text = self.substitute(list.clone(), io).await?;
+                        pieces.push(piece(text, quoted, !quoted));
+                    }
+                    Part::Arith(word) => {
+                        let value = self.number(word, io).await?;
+                        pieces.push(piece(value.to_string(), quoted, !quoted));
+                    }
+                    Part::Param(param) => pieces.extend(self.param(param, quoted, io).await?),
+                    Part::Process { list, writes } => {
+                        pieces.push(piece(
+                            self.process_file(list.clone(), *writes, io),
+                            true,
+                            false,
+                        ));
+                    }
+                    Part::Assign(assign) => pieces.push(piece(&assign.text, true, false)),
+                    Part::Bad(text) => {
+                        self.complain(io, format!("{text}: bad substitution")).await;
+                        return Err(self.abandon());
+                    }
+                }
+            }
+            Ok(pieces)
+        })
+    }
+
+    /// `$(...)`: output of a subshell without its last newlines.
+    async fn substitute(&mut self, list: Rc<List>, io: &Io) -> Result<String, Flow> {
+        if let Some(file) = only_read(&list) {
+            return self.file_text(file, io).await;
+        }
+        let (writer, reader) = pipe(PIPE_BYTES);
+        let child_io = io.with(1, Fd::Writer(writer));
+        let mut shell = self.subshell();
+        shell.nested += 1;
+        if !shell.switches.has(INHERIT_ERREXIT) {
+            shell.switches.turn(ERREXIT, false);
+        }
+        let child = interp::spawn_list(shell, list, child_io);
+        let bytes = Reader::new(Fd::Reader(reader)).all().await;
+        self.status = self.wait_for(child).await?;
+        self.substituted = Some(self.status);
+        Ok(output_text(&bytes))
+    }
+
+    /// `$(< FILE)`.
+    async fn file_text(&mut self, file: &Word, io: &Io) -> Result<String, Flow> {
+        let name = self.text(file, io).await?;
+        let path = path::normal(&self.cwd, uncarry(&name));
+        self.kernel.fetch_data_dirs(std::slice::from_ref(&path)).await;
+        let read = match name.strip_prefix("/dev/fd/").and_then(|fd| io.get(fd.parse().ok()?)) {
+            Some(fd) => Ok(Reader::new(fd).all().await),
+            None => self.kernel.files().read(&path),
+        };
+        self.status = i32::from(read.is_err());
+        self.substituted = Some(self.status);
+        match read {
+            Ok(bytes) => Ok(output_text(&bytes)),
+            Err(error) => {
+                self.complain(io, format!("{name}: {error}")).await;
+                Ok(String::new())
+            }
+        }
+    }
+
+    /// `<(...)`: a file that leads to a process, which runs beside this shell.
+    fn process_file(&mut self, list: Rc<List>, writes: bool, io: &Io) -> String {
+        let (writer, reader) = pipe(PIPE_BYTES);
+        let (own, io) = match writes {
+            true => (Fd::Writer(writer), io.with(0, Fd::Reader(reader))),
+            false => (Fd::Reader(reader), io.with(1, Fd::Writer(writer))),
+        };
+        let number = FIRST_PROCESS.saturating_sub(self.opened.len() as u32);
+        self.opened.push((number, own));
+        self.last_background = Some(interp::spawn_free(self.subshell(), list, io));
+        format!("/dev/fd/{number}")
+    }
+
+    pub(crate) async fn number(&mut self, word: &Word, io: &Io) -> Result<i64, Flow> {
+        let text = self.text(word, io).await?;
+        self.evaluate(&text, io).await
+    }
+
+    pub(crate) async fn evaluate(&mut self, text: &str, io: &Io) -> Result<i64, Flow> {
+        self.evaluate_for(None, text, io).await
+    }
+
+    /// The same for a command that names itself in errors of the expression.
+    pub(crate) async fn evaluate_for(
+        &mut self,
+        command: Option<&str>,
+        text: &str,
+        io: &Io,
+    ) -> Result<i64, Flow> {
+        match arith::evaluate(text, self) {
+            Ok(value) => Ok(value),
+            Err(error) => {
+                let is_fatal = error.ends_with(UNBOUND);
+                let error = match command {
+                    Some(command) => arith::told_by(command, error),
+                    None => error,
+                };
+                self.complain(io, error).await;
+                Err(if is_fatal { Flow::Fatal(self.fatal_status) } else { Flow::Abort(1) })
+            }
+        }
+    }
+}
+
+/// The file of `$(< FILE)`.
+fn only_read(list: &List) -> Option<&Word> {
+    let [Item { and_or, background: false }] = list.as_slice() else { return None };
+    let ([command], []) = (and_or.first.commands.as_slice(), and_or.rest.as_slice()) else {
+        return None;
+    };
+    let Kind::Simple { assigns, words } = &command.kind else { return None };
+    match command.redirects.as_slice() {
+        [Redirect { fd: 0, kind: RedirectKind::Read(file) }]
+            if assigns.is_empty() && words.is_empty() =>
+        {
+            Some(file)
+        }
+        _ => None,
+    }
+}
+
+/// What a command printed, as a word has it.
+fn output_text(bytes: &[u8]) -> String {
+    let end = bytes.iter().rposition(|byte| *byte != b'\n').map_or(0, |at| at + 1);
+    match bytes[..end].contains(&0) {
+        true => carry(&bytes[..end].iter().copied().filter(|byte| *byte != 0).collect::<Vec<_>>()),
+        false => carry(&bytes[..end]),
+    }
+}
+
+struct Field {
+    text: String,
+    pattern: String,
+    /// Has an unquoted `*`, `?` or `[`.
+    glob: bool,
+    /// Holds quoted text, so it counts even if empty.
+    keep: bool,
+}
+
+/// Field splitting by `IFS`.
+fn split(pieces: &[Piece], ifs: &str) -> Vec<Field> {
+    let new = || Field { text: String::new(), pattern: String::new(), glob: false, keep: false };
+    let mut fields = Vec::new();
+    let mut field = new();
+    let mut open = false;
+    for piece in pieces {
+        if !piece.split {
+            if piece.quoted {
+                field.keep = true;
+                field.pattern.push_str(&pattern::escape(&piece.text));
+            } else {
+                field.pattern.push_str(&piece.text);
+            }
+            field.text.push_str(&piece.text);
+            open = true;
+        } else {
+            let mut chars = piece.text.chars().peekable();
+            while let Some(c) = chars.next() {
+                if !ifs.contains(c) {
+                    if c == '\\' {
+                        field.pattern.push('\\');
+                    }
+                    field.pattern.push(c);
+                    field.text.push(c);
+                    open = true;
+                    continue;
+                }
+                // Blanks around one other separator belong to it.
+                let mut hard = !c.is_whitespace();
+                while let Some(next) = chars.peek().copied() {
+                    if !ifs.contains(next) || (hard && !next.is_whitespace()) {
+                        break;
+                    }
+                    hard |= !next.is_whitespace();
+                    chars.next();
+                }
+                if hard || (open && (!field.text.is_empty() || field.keep)) {
+                    fields.push(std::mem::replace(&mut field, new()));
+                    open = false;
+                }
+            }
+        }
+        if piece.last && (open || piece.quoted) {
+            fields.push(std::mem::replace(&mut field, new()));
+            open = false;
+        }
+    }
+    if open && (!field.text.is_empty() || field.keep) {
+        fields.push(field);
+    }
+    for field in &mut fields {
+        field.glob = is_pattern(&field.pattern);
+    }
+    fields
+}
+
+/// Has an unquoted `*`, `?` or `[...]`.
+fn is_pattern(text: &str) -> bool {
+    let (mut chars, mut is_open) = (text.chars(), false);
+    while let Some(c) = chars.next() {
+        match c {
+            '*' | '?' => return true,
+            ']' if is_open => return true,
+            '[' => is_open = true,
+            '\\' => drop(chars.next()),
+            _ => {}
+        }
+    }
+    false
+}

@@ -1,0 +1,355 @@
+//! The interpreter: runs lists, pipelines and compound commands.
+//!
+//! Each pipeline element and background job is a process and a task of the executor. Killing a shell
+//! kills what it waits for in the foreground; background jobs live on.
+
+mod compound;
+mod simple;
+
+use std::future::Future;
+use std::pin::{Pin, pin};
+use std::rc::Rc;
+use std::task::Poll;
+
+use executor::{TaskId, pipe};
+use posix::{DEPTH_MAX, End, Fd, Group, Io, Kernel, Process, SIGINT, SIGTERM, path, pattern};
+
+use crate::arith::ERROR_TOKEN;
+use crate::flags::{ERREXIT, FUNCTRACE, NOCASEMATCH, NOEXEC, PIPEFAIL, XTRACE};
+use crate::lang::ast::*;
+use crate::lang::is_name;
+use crate::shell::{Flow, Job, Run, Shell};
+use crate::traps::RETURN;
+use crate::variables::{Item as ListItem, Value, Variable};
+use crate::{builtins, quote, redirect};
+
+/// Capacity of a pipe, as on Linux.
+pub(crate) const PIPE_BYTES: usize = 1 << 16;
+
+type Running<'a> = Pin<Box<dyn Future<Output = Run> + 'a>>;
+
+/// A task that dies with the one who waits for it.
+pub(crate) struct Child {
+    kernel: Rc<dyn Kernel>,
+    task: TaskId,
+    job: Rc<Job>,
+}
+
+impl Child {
+    pub(crate) async fn wait(self) -> End {
+        self.job.wait().await
+    }
+}
+
+impl Drop for Child {
+    fn drop(&mut self) {
+        self.kernel.executor().kill(self.task);
+    }
+}
+
+/// Marks a job as terminated when its task is dropped before its end.
+struct Finish(Rc<Job>);
+
+impl Drop for Finish {
+    fn drop(&mut self) {
+        self.0.finish(End::Signal(SIGTERM));
+    }
+}
+
+/// What a subshell is there for.
+enum Work {
+    List(Rc<List>),
+    Command(Rc<Command>),
+    AndOr(Rc<AndOr>),
+}
+
+/// The status with which a subshell ends.
+pub(crate) fn finish(run: Run, shell: &Shell) -> i32 {
+    match run {
+        Ok(status)
+        | Err(
+            Flow::Return(status) | Flow::Exit(status) | Flow::Abort(status) | Flow::Fatal(status),
+        ) => status,
+        Err(Flow::Break(_) | Flow::Continue(_)) => shell.status,
+    }
+}
+
+/// Runs a list in a subshell.
+pub(crate) fn spawn_list(shell: Shell, list: Rc<List>, io: Io) -> Child {
+    spawn_child(shell, Work::List(list), io)
+}
+
+/// Runs a list beside the shell, which does not wait for it. Gives its pid.
+pub(crate) fn spawn_free(shell: Shell, list: Rc<List>, io: Io) -> u32 {
+    let pid = shell.proc.pid;
+    spawn(shell, Work::List(list), io, Job::new(0, pid, String::new()));
+    pid
+}
+
+fn spawn_child(shell: Shell, work: Work, io: Io) -> Child {
+    let kernel = shell.kernel.clone();
+    let job = Job::new(0, shell.proc.pid, String::new());
+    let task = spawn(shell, work, io, job.clone());
+    Child { kernel, task, job }
+}
+
+/// Starts a subshell as a task, which tells `job` how it ended.
+fn spawn(mut shell: Shell, work: Work, io: Io, job: Rc<Job>) -> TaskId {
+    let (kernel, proc) = (shell.kernel.clone(), shell.proc.clone());
+    let done = Finish(job);
+    let process = proc.watch(Box::pin(async move {
+        shell.exec = match &work {
+            Work::List(_) => true,
+            Work::Command(command) => matches!(command.kind, Kind::Simple { .. }),
+            Work::AndOr(and_or) => is_simple(and_or),
+        };
+        let run = match &work {
+            Work::List(list) => shell.list(list, &io).await,
+            Work::Command(command) => shell.element(command, &io).await,
+            Work::AndOr(and_or) => shell.and_or(and_or, &io).await,
+        };
+        shell.leave(run, &io).await
+    }));
+    kernel.executor().spawn(async move {
+        let end = process.await;
+        done.0.finish(end);
+    })
+}
+
+/// One simple command: a shell that has nothing else to do gives it its own process.
+fn is_simple(and_or: &AndOr) -> bool {
+    let [command] = and_or.first.commands.as_slice() else { return false };
+    let simple = matches!(command.kind, Kind::Simple { .. });
+    simple && and_or.rest.is_empty() && !and_or.first.negated
+}
+
+/// Whether a failure of it counts for `set -e`: other compound commands fail by what is in them.
+fn can_fail(pipeline: &Pipeline) -> bool {
+    let [command] = pipeline.commands.as_slice() else { return !pipeline.commands.is_empty() };
+    matches!(command.kind, Kind::Simple { .. } | Kind::Subshell(_) | Kind::Arith(_) | Kind::Test(_))
+}
+
+impl Shell {
+    pub(crate) fn list<'a>(&'a mut self, list: &'a List, io: &'a Io) -> Running<'a> {
+        Box::pin(async move {
+            let lone =
+                matches!(list.as_slice(), [item] if !item.background && is_simple(&item.and_or));
+            self.exec = self.exec && lone && self.traps.is_empty();
+            let mut status = self.status;
+            for item in list {
+                if self.switches.has(NOEXEC) {
+                    break;
+                }
+                if item.background {
+                    self.background(item.and_or.clone(), io);
+                    status = 0;
+                } else {
+                    status = self.and_or(&item.and_or, io).await?;
+                }
+                self.status = status;
+            }
+            Ok(status)
+        })
+    }
+
+    fn background(&mut self, and_or: Rc<AndOr>, io: &Io) {
+        let number = self.jobs.iter().map(|job| job.number).max().unwrap_or(0) + 1;
+        let shell = self.job_shell();
+        let job = Job::new(number, shell.proc.pid, and_or.text.clone());
+        spawn(shell, Work::AndOr(and_or), io.with(0, Fd::Null), job.clone());
+        self.last_background = Some(job.pid);
+        self.jobs.push(job);
+    }
+
+    async fn and_or(&mut self, and_or: &AndOr, io: &Io) -> Run {
+        self.line = and_or.line;
+        let count = and_or.rest.len();
+        let mut status = self.asked(&and_or.first, io, count > 0).await?;
+        for (at, (connector, pipeline)) in and_or.rest.iter().enumerate() {
+            self.status = status;
+            if (*connector == Connector::And) == (status == 0) {
+                status = self.asked(pipeline, io, at + 1 < count).await?;
+            }
+        }
+        self.status = status;
+        if self.proc.next_trapped().is_some() {
+            Box::pin(self.heed(io)).await?;
+        }
+        Ok(status)
+    }
+
+    /// A pipeline; whoever asks how it ends is not surprised by its failure.
+    async fn asked(&mut self, pipeline: &Pipeline, io: &Io, is_asked: bool) -> Run {
+        let before = self.asked;
+        self.asked |= is_asked || pipeline.negated;
+        let run = self.pipeline(pipeline, io).await;
+        self.asked = before;
+        run
+    }
+
+    async fn pipeline(&mut self, pipeline: &Pipeline, io: &Io) -> Run {
+        let began_us = self.kernel.now_us();
+        // What is timed is not the last thing that this shell does.
+        self.exec &= pipeline.timed.is_none();
+        let status = match pipeline.commands.as_slice() {
+            [] => 0,
+            [command] => {
+                let status = self.command(command, io).await?;
+                self.set_statuses(&[status]);
+                status
+            }
+            commands => Box::pin(self.pipe(commands, io)).await?,
+        };
+        self.status = status;
+        if let Some(posix) = pipeline.timed {
+            let took_us = self.kernel.now_us() - began_us;
+            let _ = io.write(2, timed(took_us, posix).as_bytes()).await;
+        }
+        if pipeline.negated {
+            return Ok(i32::from(status == 0));
+        }
+        if status != 0 && !self.asked && can_fail(pipeline) {
+            return Box::pin(self.failed(status, io)).await;
+        }
+        Ok(status)
+    }
+
+    /// `PIPESTATUS`.
+    fn set_statuses(&mut self, statuses: &[i32]) {
+        let list = statuses.iter().enumerate().map(|(at, status)| (at as i64, status.to_string()));
+        let variable = self.vars.entry("PIPESTATUS".into()).or_default();
+        variable.value = Value::List(list.collect());
+    }
+
+    /// Starts all elements, waits for all, and gives the last one's status.
+    async fn pipe(&mut self, commands: &[Rc<Command>], io: &Io) -> Run {
+        let mut children = Vec::new();
+        let mut stdin = io.get(0).unwrap_or(Fd::Null);
+        for (at, command) in commands.iter().enumerate() {
+            let mut child_io = io.with(0, stdin.clone());
+            if at + 1 < commands.len() {
+                let (writer, reader) = pipe(PIPE_BYTES);
+                child_io.set(1, Fd::Writer(writer));
+                stdin = Fd::Reader(reader);
+            } else {
+                stdin = Fd::Null;
+            }
+            // A redirection such as `2>&1` of an element sees its own pipe.
+            let work = Work::Command(command.clone());
+            children.push(spawn_child(self.subshell(), work, child_io));
+        }
+        drop(stdin);
+        let mut ends = Vec::new();
+        let all = async {
+            for child in children {
+                ends.push(child.wait().await);
+            }
+            ends.last().copied().unwrap_or(End::Status(0))
+        };
+        let end = self.proc.waiting(all).await;
+        let status = self.after(end).await?;
+        let statuses: Vec<i32> = ends.into_iter().map(End::status).collect();
+        self.set_statuses(&statuses);
+        match self.switches.has(PIPEFAIL) {
+            true => Ok(statuses.into_iter().rev().find(|status| *status != 0).unwrap_or(0)),
+            false => Ok(status),
+        }
+    }
+
+    /// An element of a pipeline in its own process.
+    async fn element(&mut self, command: &Command, io: &Io) -> Run {
+        let status = self.command(command, io).await?;
+        let lone = matches!(command.kind, Kind::Subshell(_) | Kind::Simple { .. });
+        if status != 0 && !self.asked && lone && !self.exec {
+            return self.failed(status, io).await;
+        }
+        Ok(status)
+    }
+
+    /// The status of a program that ran in the foreground. If Ctrl-C ended it, it ends the shell
+    /// too, or the console's line.
+    async fn after(&self, end: End) -> Run {
+        let interrupted = self.proc.take_deferred();
+        if end == End::Signal(SIGINT) {
+            if self.proc.group == Group::Console {
+                return Err(Flow::Fatal(end.status()));
+            }
+            if interrupted {
+                self.proc.die(SIGINT).await;
+            }
+        }
+        Ok(end.status())
+    }
+
+    /// Waits for what runs in the foreground. A signal that ends this shell, which has last words to
+    /// say, does not wait for it.
+    async fn waits(&self, program: impl Future<Output = End>) -> End {
+        let (mut program, mut signal) = (pin!(program), pin!(self.proc.until_trapped()));
+        let has_last_words = self.traps.contains_key(&crate::traps::EXIT);
+        std::future::poll_fn(|cx| {
+            if let Poll::Ready(end) = program.as_mut().poll(cx) {
+                return Poll::Ready(end);
+            }
+            let number = match has_last_words && signal.as_mut().poll(cx).is_ready() {
+                true => self.proc.next_trapped(),
+                false => None,
+            };
+            match number.filter(|number| !self.traps.contains_key(number)) {
+                Some(number) => Poll::Ready(End::Signal(number)),
+                None => Poll::Pending,
+            }
+        })
+        .await
+    }
+
+    /// Waits for a subshell in the foreground.
+    pub(crate) async fn wait_for(&self, child: Child) -> Run {
+        let end = self.proc.waiting(self.waits(child.wait())).await;
+        self.after(end).await
+    }
+
+    pub(crate) fn command<'a>(&'a mut self, command: &'a Command, io: &'a Io) -> Running<'a> {
+        Box::pin(async move {
+            if let Kind::Simple { assigns, words } = &command.kind {
+                return self.simple(assigns, words, &command.redirects, io).await;
+            }
+            if let Kind::Function { name, body } = &command.kind {
+                self.functions.insert(name.clone(), body.clone());
+                return Ok(0);
+            }
+            let io = match redirect::apply(self, &command.redirects, io).await? {
+                Ok(io) => io,
+                Err(status) => return Ok(status),
+            };
+            let run = Box::pin(self.compound(&command.kind, &io)).await;
+            if !command.redirects.is_empty() {
+                self.kernel.touch_data_dirs();
+                self.kernel.return_data_dirs();
+            }
+            run
+        })
+    }
+
+    async fn too_deep(&mut self, io: &Io) -> Run {
+        self.complain(io, format!("maximum function nesting level exceeded ({DEPTH_MAX})")).await;
+        Err(Flow::Fatal(1))
+    }
+
+    /// Shows what runs, as `set -x` does.
+    pub(crate) async fn trace(&self, text: &str, io: &Io) {
+        let prompt = self.var("PS4").unwrap_or("+ ");
+        let first = prompt.chars().next().unwrap_or('+').to_string();
+        let deeper = first.repeat(self.nested as usize);
+        let _ = io.write(2, &posix::uncarry(&format!("{deeper}{prompt}{text}\n"))).await;
+    }
+}
+
+/// What `time` prints. Programs take virtual time but no processor's.
+fn timed(took_us: u64, posix: bool) -> String {
+    let (seconds, ms) = (took_us / 1_000_000, took_us / 1_000 % 1_000);
+    if posix {
+        return format!("real {seconds}.{:02}\nuser 0.00\nsys 0.00\n", ms / 10);
+    }
+    let (minutes, seconds) = (seconds / 60, seconds % 60);
+    format!("\nreal\t{minutes}m{seconds}.{ms:03}s\nuser\t0m0.000s\nsys\t0m0.000s\n")
+}

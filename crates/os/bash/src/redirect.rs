@@ -1,0 +1,183 @@
+//! Redirections: from a command's descriptors to those it runs with.
+
+use std::future::Future;
+
+use executor::pipe;
+use posix::{Fd, FsError, IS_DIRECTORY, Io, Kind, NO_DEVICE, NOT_FOUND, path, uncarry};
+
+use crate::flags::NOCLOBBER;
+use crate::lang::ast::*;
+use crate::shell::{Flow, Shell};
+
+/// How a file is opened.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Mode {
+    Read,
+    /// `<>`: it stays as it is and is made if it is missing.
+    ReadWrite,
+    Write {
+        forced: bool,
+    },
+    Append,
+}
+
+/// The new descriptors, or the status after an error that was reported.
+pub(crate) async fn apply(
+    shell: &mut Shell,
+    redirects: &[Redirect],
+    io: &Io,
+) -> Result<Result<Io, i32>, Flow> {
+    let mut io = io.over();
+    for redirect in redirects {
+        let outer = io.clone();
+        let (target, mode) = match &redirect.kind {
+            RedirectKind::Text(word) => {
+                let text = shell.text(word, &outer).await?;
+                io.set(redirect.fd, text_fd(uncarry(&text)));
+                continue;
+            }
+            RedirectKind::Duplicate(word) => {
+                let text = shell.text(word, &outer).await?;
+                let is_number = text.trim_end_matches('-').bytes().all(|b| b.is_ascii_digit());
+                if !is_number && redirect.fd == 1 {
+                    // `>&$file` is `&>$file`.
+                    (word, Mode::Write { forced: false })
+                } else if duplicate(&mut io, redirect.fd, &text) {
+                    continue;
+                } else {
+                    let why = if is_number { "Bad file descriptor" } else { "ambiguous redirect" };
+                    shell.complain(&outer, format!("{text}: {why}")).await;
+                    return Ok(Err(1));
+                }
+            }
+            RedirectKind::Read(word) => (word, Mode::Read),
+            RedirectKind::ReadWrite(word) => (word, Mode::ReadWrite),
+            RedirectKind::Write { target, forced } => (target, Mode::Write { forced: *forced }),
+            RedirectKind::Append(word) => (word, Mode::Append),
+            RedirectKind::Both { target, append: true } => (target, Mode::Append),
+            RedirectKind::Both { target, append: false } => (target, Mode::Write { forced: false }),
+        };
+        let names = shell.fields(std::slice::from_ref(target), &outer).await?;
+        let [name] = names.as_slice() else {
+            shell.complain(&outer, format!("{}: ambiguous redirect", source(target))).await;
+            return Ok(Err(1));
+        };
+        for (fd, to) in shell.opened.drain(..) {
+            io.set(fd, to);
+        }
+        let opened = match special(shell, &io, name) {
+            Some(opened) => opened,
+            None => {
+                shell.kernel.fetch_data_dirs(&[path::normal(&shell.cwd, uncarry(name))]).await;
+                open(shell, name, mode)
+            }
+        };
+        match opened {
+            Ok(fd) => {
+                if matches!(redirect.kind, RedirectKind::Both { .. } | RedirectKind::Duplicate(_)) {
+                    io.set(2, fd.clone());
+                }
+                io.set(redirect.fd, fd);
+            }
+            Err(error) => {
+                shell.complain(&outer, format!("{name}: {error}")).await;
+                return Ok(Err(1));
+            }
+        }
+    }
+    // Those of process substitutions among the command's words.
+    for (fd, to) in shell.opened.drain(..) {
+        io.set(fd, to);
+    }
+    Ok(Ok(io))
+}
+
+/// The names that lead to something that is open already.
+fn special(shell: &Shell, io: &Io, name: &str) -> Option<Result<Fd, FsError>> {
+    let fd = match name {
+        "/dev/stdin" => 0,
+        "/dev/stdout" => 1,
+        "/dev/stderr" => 2,
+        "/dev/tty" if shell.kernel.is_terminal() => {
+            return Some(Ok(Fd::Keyboard(shell.kernel.clone())));
+        }
+        "/dev/tty" => return Some(Err(NO_DEVICE)),
+        _ => match name.strip_prefix("/dev/fd/")?.parse().ok().and_then(|fd| io.get(fd)) {
+            Some(fd) => return Some(Ok(fd)),
+            None => return Some(Err(NOT_FOUND)),
+        },
+    };
+    io.get(fd).map(Ok)
+}
+
+/// `2>&1`, `2>&-` and, to move a descriptor, `2>&3-`.
+fn duplicate(io: &mut Io, fd: u32, text: &str) -> bool {
+    if text == "-" {
+        io.close(fd);
+        return true;
+    }
+    let (number, moves) = text.strip_suffix('-').map_or((text, false), |number| (number, true));
+    let Some((number, from)) =
+        number.parse().ok().and_then(|number| io.get(number).map(|from| (number, from)))
+    else {
+        return false;
+    };
+    io.set(fd, from);
+    if moves && number != fd {
+        io.close(number);
+    }
+    true
+}
+
+fn open(shell: &Shell, name: &str, mode: Mode) -> Result<Fd, FsError> {
+    if name.is_empty() {
+        return Err(NOT_FOUND);
+    }
+    let path = path::normal(&shell.cwd, uncarry(name));
+    let files = shell.kernel.files();
+    let kind = match mode {
+        Mode::Read => files.readable(&path)?,
+        Mode::Write { forced: false }
+            if shell.switches.has(NOCLOBBER) && matches!(files.kind(&path), Ok(Kind::File(_))) =>
+        {
+            return Err("cannot overwrite existing file");
+        }
+        _ => files.create(&path, shell.user)?,
+    };
+    match kind {
+        // Bash opens a directory for reading and the program fails; here the shell says it.
+        Kind::Directory => Err(IS_DIRECTORY),
+        Kind::Device(device) => Ok(Fd::device(&shell.kernel, device)),
+        // Whoever opens one is led on.
+        Kind::Link(_) => Err(posix::NOT_FOUND),
+        Kind::File(file) => {
+            if matches!(mode, Mode::Write { .. }) {
+                let mut data = file.borrow_mut();
+                data.bytes.clear();
+                data.modified_us = shell.kernel.wall_us();
+            }
+            Ok(Fd::file(&shell.kernel, file, mode == Mode::Append))
+        }
+    }
+}
+
+/// A here-document is a pipe that holds all of its text and has no writer left.
+fn text_fd(text: Vec<u8>) -> Fd {
+    let (writer, reader) = pipe(text.len().max(1));
+    // The pipe is large enough, so the write is done at its first poll.
+    let mut write = Box::pin(async move { writer.write(&text).await });
+    let mut context = std::task::Context::from_waker(std::task::Waker::noop());
+    let _ = write.as_mut().poll(&mut context);
+    drop(write);
+    Fd::Reader(reader)
+}
+
+fn source(word: &Word) -> String {
+    word.iter()
+        .map(|part| match part {
+            Part::Literal(text) | Part::Quoted(text) => text.clone(),
+            Part::Param(param) => format!("${}", param.name),
+            _ => String::new(),
+        })
+        .collect()
+}

@@ -1,0 +1,75 @@
+//! The judge's questions to this host: its files and its shell's variables, beside its turns.
+
+use std::collections::BTreeMap;
+
+use actor::Answer;
+use bolt::Db;
+use frame::{DrillAsk, Micros, Situation, Step};
+use judge::{FileKind, Files, Judge};
+use posix::{Kernel, Kind, path};
+
+use crate::heard::Heard;
+
+/// What the judge may look at.
+pub(crate) struct HostFiles<'h> {
+    pub(crate) kernel: &'h dyn Kernel,
+    pub(crate) heard: &'h Heard,
+    pub(crate) env: &'h BTreeMap<String, String>,
+}
+
+/// Answers how a step stands, or says what must be looked at first.
+pub(crate) fn judge(files: &HostFiles<'_>, step: &Step, situation: Option<&Situation>) -> Answer {
+    match (Judge::new(step), situation) {
+        (Err(text), _) => Answer::Judged(Err(text)),
+        (Ok(judge), None) => Answer::NeedLook(judge.look(), judge.elsewhere()),
+        (Ok(judge), Some(situation)) => Answer::Judged(Ok(judge.judge(situation, files))),
+    }
+}
+
+/// A drill, or what to repeat.
+pub(crate) fn drill(ask: &DrillAsk) -> Answer {
+    Answer::Drill(drills::answer(ask).map(Box::new))
+}
+
+impl Files for HostFiles<'_> {
+    fn kind(&self, path: &str) -> Option<FileKind> {
+        match self.kernel.files().kind(&path::normal(b"/root", path)).ok()? {
+            Kind::Directory => Some(FileKind::Directory),
+            Kind::File(_) | Kind::Device(_) | Kind::Link(_) => Some(FileKind::File),
+        }
+    }
+
+    fn read(&self, path: &str) -> Option<Vec<u8>> {
+        self.kernel.files().read(&path::normal(b"/root", path)).ok()
+    }
+
+    fn snapshot_revision(&self, path: &str) -> Option<i64> {
+        let file = self.read(path)?;
+        let status = Db::open(file.into()).ok()?.snapshot_status().ok()?;
+        Some(status.revision)
+    }
+
+    fn env(&self, name: &str) -> Option<String> {
+        self.env.get(name).cloned()
+    }
+
+    fn commands(&self) -> Vec<String> {
+        self.kernel.alive().iter().map(|proc| proc.command()).collect()
+    }
+
+    fn ended(&self, since_us: Micros) -> Vec<(String, i32)> {
+        self.heard.ended(since_us)
+    }
+
+    fn printed(&self, since_us: Micros) -> String {
+        self.heard.printed(since_us)
+    }
+
+    fn watched(&self) -> Vec<(Vec<u8>, Vec<u8>)> {
+        self.heard.watched()
+    }
+
+    fn events(&self, since_us: Micros) -> Vec<Vec<u8>> {
+        self.heard.events(since_us)
+    }
+}

@@ -1,0 +1,159 @@
+//! Who comes from another machine: `sshd`. A command runs as that user, with its input and outputs on the
+//! stream; without one there is a console to go on at.
+
+use std::rc::Rc;
+
+use bytes::Bytes;
+use executor::pipe;
+use machine::Visit;
+use posix::{Account, End, Fd, Io, Process, SIGHUP, account};
+use proto::{Code, Status};
+use tools::ssh::protocol::{COPY, Copied, Copy, Heard, LOGIN, Login};
+use tools::ssh::{files_below, put_files};
+
+use crate::consoles::{Consoles, usual_env};
+
+const PIPE_BYTES: usize = 64 << 10;
+
+/// Takes a visitor in.
+pub(crate) fn visited(consoles: &Rc<Consoles>, visit: Visit) {
+    let consoles = consoles.clone();
+    let machine = consoles.machine().clone();
+    machine.spawn(async move {
+        match visit.method.as_str() {
+            LOGIN => login(&consoles, visit).await,
+            COPY => {
+                let copied = visit.request.as_ref().and_then(|copy| frame::decode(copy).ok());
+                let copied = copied.map(|copy| copy_files(&consoles, copy));
+                visit.end(copied.unwrap_or_else(|| Err(unknown("copy"))));
+            }
+            method => visit.end(Err(unknown(method))),
+        }
+    });
+}
+
+fn unknown(method: &str) -> Status {
+    Status::new(Code::Unimplemented, format!("{method} is not served here"))
+}
+
+/// Somebody who may come in.
+fn known(consoles: &Consoles, name: &str) -> Result<Account, Status> {
+    let kernel = consoles.machine().kernel();
+    let account =
+        account(kernel.files(), name).filter(|account| !account.shell.ends_with("nologin"));
+    account.ok_or_else(|| Status::new(Code::Unauthenticated, "Permission denied (publickey)."))
+}
+
+async fn login(consoles: &Rc<Consoles>, visit: Visit) {
+    let first = visit.next().await.and_then(|message| frame::decode::<Login>(&message).ok());
+    let Some(Login { user, command }) = first else { return };
+    let account = match known(consoles, &user) {
+        Ok(account) => account,
+        Err(status) => return visit.end(Err(status)),
+    };
+    let visit = Rc::new(visit);
+    match command {
+        Some(command) => run(consoles, &account, &command, visit).await,
+        None => {
+            let number = consoles.login(&account, visit.clone());
+            visit.send(
+                frame::encode(&Heard::Console(consoles.machine().kernel().name().into(), number))
+                    .into(),
+            );
+            visit.gone().await;
+            if let Some(console) = consoles.get(number) {
+                console.hang_up();
+            }
+            consoles.close(number);
+        }
+    }
+}
+
+async fn run(consoles: &Rc<Consoles>, account: &Account, command: &str, visit: Rc<Visit>) {
+    let machine = consoles.machine().at_console(false, Rc::new(())).seen_by(account.user);
+    let kernel = machine.kernel();
+    let (input, stdin) = pipe(PIPE_BYTES);
+    let mut io = Io::console(&kernel).with(0, Fd::Reader(stdin));
+    let mut readers = Vec::new();
+    for (fd, heard) in [(1, Heard::Out as fn(Vec<u8>) -> Heard), (2, Heard::Err)] {
+        let (writer, reader) = pipe(PIPE_BYTES);
+        io.set(fd, Fd::Writer(writer));
+        readers.push((reader, heard));
+    }
+    let process = Process {
+        args: vec!["bash".into(), "-c".into(), command.into()],
+        env: usual_env(kernel.name(), account),
+        cwd: account.home.as_str().into(),
+        user: account.user,
+        io,
+        proc: kernel.add_process(0, None),
+        kernel: kernel.clone(),
+        depth: 0,
+    };
+    let pid = process.proc.pid;
+    let running = process.run();
+    let sender = visit.clone();
+    machine.spawn(async move {
+        while let Some(message) = sender.next().await {
+            if input.write(&message).await.is_err() {
+                return;
+            }
+        }
+    });
+    let (gone, watched) = (visit.clone(), kernel.clone());
+    machine.spawn(async move {
+        gone.gone().await;
+        watched.signal_tree(pid, SIGHUP);
+    });
+    let (completer, ended) = executor::completion::<End>();
+    machine.spawn(async move { completer.complete(running.await) });
+    // It is over when nobody holds its outputs any more, as with a real one.
+    let mut left = Vec::new();
+    for (reader, heard) in readers {
+        let (completer, read) = executor::completion::<()>();
+        let visit = visit.clone();
+        machine.spawn(async move {
+            loop {
+                let bytes = reader.read(PIPE_BYTES).await;
+                if bytes.is_empty() {
+                    break;
+                }
+                visit.send(frame::encode(&heard(bytes)).into());
+            }
+            completer.complete(());
+        });
+        left.push(read);
+    }
+    for read in left {
+        read.await;
+    }
+    let status = ended.await.map_or(255, End::status);
+    visit.end(Ok(Bytes::copy_from_slice(&[status as u8])));
+}
+
+fn copy_files(consoles: &Consoles, copy: Copy) -> Result<Bytes, Status> {
+    let name = match &copy {
+        Copy::Put { user, .. } | Copy::Get { user, .. } => user,
+    };
+    let account = known(consoles, name)?;
+    let machine = consoles.machine().seen_by(account.user);
+    let path = |path: &str| posix::path::normal(account.home.as_bytes(), path);
+    let copied: Copied = match copy {
+        Copy::Put { to, files, .. } => {
+            let put = put_files(&machine, account.user, &path(&to), files);
+            put.map(|()| Vec::new())
+                .map_err(|(name, error)| format!("scp: dest open \"{name}\": {error}"))
+        }
+        Copy::Get { from, recursive, .. } => {
+            let from_path = path(&from);
+            let files: &dyn posix::Files = &machine;
+            match files.is_dir(&from_path) && !recursive {
+                true => Err(format!("scp: download \"{from}\": not a regular file")),
+                false => {
+                    files_below(files, &from_path).map_err(|error| format!("scp: {from}: {error}"))
+                }
+            }
+        }
+    };
+    Ok(frame::encode(&copied).into())
+}

@@ -1,0 +1,314 @@
+//! The console's shell, for ever: takes a command, runs it, says how it ended.
+//!
+//! At a terminal a command is as many lines as it needs, and what follows them is left to the
+//! programs that it starts ([`machine::Keyboard`]). Elsewhere an entry is read whole, like a script.
+
+use std::cell::{Cell, RefCell};
+use std::collections::{BTreeMap, VecDeque};
+use std::future::Future;
+use std::pin::pin;
+use std::rc::Rc;
+use std::task::{Poll, Waker};
+
+use actor::HostOutput;
+use bash::lang::ast::List;
+use bash::lang::{Reading, Wanted};
+use bash::{Flow, Run, Shell};
+use bytes::Bytes;
+use machine::{Line, Machine, Visit};
+use posix::{Group, Io, Proc, SIGHUP, SIGINT};
+
+use crate::listeners::Listeners;
+
+/// What the session's task shares with the actor.
+pub(crate) struct Console {
+    pub(crate) machine: Machine,
+    pub(crate) listeners: Rc<Listeners>,
+    /// Entries of a console that is no terminal.
+    pub(crate) lines: RefCell<VecDeque<(u64, String)>>,
+    pub(crate) cwd: RefCell<String>,
+    /// The name of whoever sits there.
+    pub(crate) user: String,
+    /// The connection of whoever has come from elsewhere.
+    pub(crate) visit: Option<Rc<Visit>>,
+    /// What its shell exports.
+    pub(crate) env: RefCell<BTreeMap<String, String>>,
+    pub(crate) busy: Cell<bool>,
+    /// The exec of the command that runs or is unfinished.
+    pub(crate) exec: Cell<u64>,
+    /// A command waits for its next line.
+    pub(crate) unfinished: Cell<bool>,
+    pub(crate) interrupted: Cell<bool>,
+    pub(crate) waker: RefCell<Option<Waker>>,
+}
+
+/// Status of a command that Ctrl-C ended.
+const INTERRUPTED: i32 = 130;
+
+impl Console {
+    pub(crate) fn new(
+        machine: Machine,
+        listeners: Rc<Listeners>,
+        cwd: String,
+        user: String,
+        visit: Option<Rc<Visit>>,
+    ) -> Console {
+        Console {
+            machine,
+            listeners,
+            user,
+            visit,
+            lines: RefCell::default(),
+            cwd: RefCell::new(cwd),
+            env: RefCell::default(),
+            busy: Cell::new(false),
+            exec: Cell::new(0),
+            unfinished: Cell::new(false),
+            interrupted: Cell::new(false),
+            waker: RefCell::default(),
+        }
+    }
+
+    pub(crate) fn wake(&self) {
+        if let Some(waker) = self.waker.take() {
+            waker.wake();
+        }
+    }
+
+    pub(crate) fn is_busy(&self) -> bool {
+        let waits = !self.lines.borrow().is_empty() || !self.machine.keyboard().is_empty();
+        self.busy.get() || waits
+    }
+
+    /// The entries that have not ended.
+    pub(crate) fn open(&self) -> Vec<u64> {
+        let runs = self.busy.get() || self.unfinished.get();
+        let waits = self.machine.keyboard().entries();
+        let mut open: Vec<u64> = runs.then(|| self.exec.get()).into_iter().chain(waits).collect();
+        open.extend(self.lines.borrow().iter().map(|(exec, _)| *exec));
+        open.dedup();
+        open
+    }
+
+    /// Ctrl-C: SIGINT to the whole foreground group. If a program there handles it the line goes on
+    /// as that program decides; otherwise the line is over.
+    pub(crate) fn interrupt(&self) {
+        let group = Group::Line(self.exec.get());
+        let kernel = self.machine.kernel();
+        let in_group = |proc: &Rc<Proc>| proc.group == group && proc.handles_interrupt();
+        let handled = kernel.alive().iter().any(in_group);
+        kernel.signal_group(group, SIGINT);
+        if !handled {
+            self.interrupted.set(true);
+            self.wake();
+        }
+    }
+
+    /// Whoever sat there is gone: what runs in the foreground ends.
+    pub(crate) fn hang_up(&self) {
+        self.machine.kernel().signal_group(Group::Line(self.exec.get()), SIGHUP);
+    }
+
+    async fn next_line(&self) -> (u64, String) {
+        std::future::poll_fn(|cx| match self.lines.borrow_mut().pop_front() {
+            Some(line) => Poll::Ready(line),
+            None => {
+                self.waker.replace(Some(cx.waker().clone()));
+                Poll::Pending
+            }
+        })
+        .await
+    }
+
+    /// Runs a future to its end, or drops it at an interrupt.
+    async fn interruptible<T>(&self, future: impl Future<Output = T>) -> Option<T> {
+        let mut future = pin!(future);
+        std::future::poll_fn(|cx| {
+            if self.interrupted.replace(false) {
+                return Poll::Ready(None);
+            }
+            self.waker.replace(Some(cx.waker().clone()));
+            future.as_mut().poll(cx).map(Some)
+        })
+        .await
+    }
+
+    fn begin(&self, shell: &mut Shell, exec: u64) {
+        self.busy.set(true);
+        self.interrupted.set(false);
+        self.exec.set(exec);
+        self.machine.set_exec(exec);
+        self.listeners.teacher.reads("");
+        shell.begin_line(Group::Line(exec));
+    }
+
+    /// A command has run to its end, or was interrupted (None). Gives its status.
+    fn end(&self, shell: &mut Shell, run: Option<Run>) -> i32 {
+        let code = shell.end_line(run.unwrap_or(Ok(INTERRUPTED)));
+        self.cwd.replace(shell.cwd().text().into());
+        let exported = shell.exported().map(|(name, value)| (name.into(), value.into()));
+        self.env.replace(exported.collect());
+        self.busy.set(false);
+        self.listeners.teacher.after_command(shell, code);
+        code
+    }
+}
+
+/// A console whose entries are read whole.
+pub(crate) async fn entries(mut shell: Shell, console: Rc<Console>) {
+    let io = Io::console(shell.kernel());
+    loop {
+        let (exec, line) = console.next_line().await;
+        console.begin(&mut shell, exec);
+        let run = console.interruptible(entry(&mut shell, &line, &io)).await;
+        let code = console.end(&mut shell, run);
+        console.machine.output(HostOutput::Done { exec, code });
+    }
+}
+
+/// A terminal.
+pub(crate) async fn terminal(mut shell: Shell, console: Rc<Console>) {
+    let machine = &console.machine;
+    let mut io = Io::terminal(shell.kernel());
+    loop {
+        let (exec, first) = machine.first_line().await;
+        let Line::Text { text, last } = first else { continue };
+        console.begin(&mut shell, exec);
+        let read = command(&mut shell, &console, &io, text, last).await;
+        machine.keyboard().set_running(exec);
+        let run = match read {
+            Ok(list) => console.interruptible(typed(&mut shell, &list, &io)).await,
+            Err(status) => Some(Ok(status)),
+        };
+        // What follows `exit` or Ctrl-C in a pasted block has nobody to read it.
+        if matches!(run, None | Some(Err(Flow::Exit(_)))) {
+            machine.keyboard().skip(exec);
+        }
+        // The next shell begins with the terminal, whatever `exec` has made of this one's outputs.
+        if matches!(run, Some(Err(Flow::Exit(_)))) {
+            io = Io::terminal(shell.kernel());
+        }
+        machine.keyboard().set_running(0);
+        let leaves = matches!(run, Some(Err(Flow::Exit(_))));
+        let code = console.end(&mut shell, run);
+        if let Some(visit) = console.visit.as_ref().filter(|_| leaves) {
+            // Whoever came from elsewhere goes back there, and the line ends there.
+            let _ = io.write(2, b"logout\n").await;
+            machine.output(HostOutput::Left { exec });
+            return visit.end(Ok(Bytes::copy_from_slice(&[code as u8])));
+        }
+        if !machine.keyboard().holds(exec) {
+            let hint = console.listeners.teacher.thought();
+            hint.into_iter().for_each(|text| machine.output(HostOutput::Hint { exec, text }));
+            machine.output(HostOutput::Done { exec, code });
+        }
+    }
+}
+
+async fn entry(shell: &mut Shell, text: &str, io: &Io) -> Run {
+    let run = shell.run_script(text, io).await;
+    shell.end(run, io).await
+}
+
+async fn typed(shell: &mut Shell, list: &List, io: &Io) -> Run {
+    let run = shell.run_list(list, io).await;
+    shell.end(run, io).await
+}
+
+/// Reads the rest of a command. The error is the status of what could not be read.
+async fn command(
+    shell: &mut Shell,
+    console: &Console,
+    io: &Io,
+    line: String,
+    mut last: bool,
+) -> Result<List, i32> {
+    let line = recalled(shell, io, line).await?;
+    let mut text = line + "\n";
+    loop {
+        console.listeners.teacher.reads(&text);
+        let wanted = match shell.read(&text) {
+            Reading::Commands(list) => {
+                shell.remember(&text);
+                return Ok(list);
+            }
+            Reading::Wrong(error) => {
+                shell.remember(&text);
+                return Err(shell.wrong(&error, io).await);
+            }
+            Reading::Unfinished(wanted) => wanted,
+        };
+        // Lines that cannot finish it are not parsed again and again.
+        loop {
+            shell.kernel().step().await;
+            match more(console, last).await {
+                None => return Err(INTERRUPTED),
+                Some(Line::End) => return ended(shell, io, &text, &wanted).await,
+                Some(Line::Text { text: line, last: over }) => {
+                    last = over;
+                    text.push_str(&line);
+                    text.push('\n');
+                    if may_finish(&wanted, &line) {
+                        break;
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// The next line of an unfinished command; None if Ctrl-C drops it.
+async fn more(console: &Console, last: bool) -> Option<Line> {
+    let (machine, exec) = (&console.machine, console.exec.get());
+    if last {
+        machine.output(HostOutput::Unfinished { exec });
+    }
+    console.unfinished.set(true);
+    console.busy.set(false);
+    let line = console.interruptible(machine.further_line(exec)).await;
+    console.unfinished.set(false);
+    console.busy.set(true);
+    line
+}
+
+fn may_finish(wanted: &Wanted, line: &str) -> bool {
+    match wanted {
+        Wanted::More => true,
+        Wanted::Char(c) => line.contains(*c),
+        Wanted::Line { text, strip_tabs, .. } => {
+            text == if *strip_tabs { line.trim_start_matches('\t') } else { line }
+        }
+    }
+}
+
+/// Ctrl-D in the middle of a command: bash's words for it. A here-document ends so, with a warning.
+async fn ended(shell: &Shell, io: &Io, text: &str, wanted: &Wanted) -> Result<List, i32> {
+    shell.remember(text);
+    match shell.parse(text) {
+        Err(error) => Err(shell.wrong(&error, io).await),
+        Ok(list) => {
+            if let Wanted::Line { text, from, .. } = wanted {
+                let warning = format!(
+                    "warning: here-document at line {from} delimited by end-of-file (wanted `{text}')"
+                );
+                shell.complain(io, warning).await;
+            }
+            Ok(list)
+        }
+    }
+}
+
+/// The line with `!!` and its like replaced, which is shown first.
+async fn recalled(shell: &Shell, io: &Io, line: String) -> Result<String, i32> {
+    match shell.recall(&line) {
+        Ok(None) => Ok(line),
+        Ok(Some(line)) => {
+            let _ = io.write(2, format!("{line}\n").as_bytes()).await;
+            Ok(line)
+        }
+        Err(event) => {
+            shell.complain(io, format!("{event}: event not found")).await;
+            Err(1)
+        }
+    }
+}

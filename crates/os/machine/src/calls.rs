@@ -1,0 +1,231 @@
+//! Calls and streams to the cluster, as the processes of a machine hold them.
+//!
+//! Each is known by a number of the machine's own. Dropping one before its end cancels it.
+
+use std::cell::{Cell, RefCell};
+use std::collections::{BTreeMap, VecDeque};
+use std::future::Future;
+use std::pin::Pin;
+use std::rc::Rc;
+use std::task::{Context, Poll, Waker};
+
+use actor::{HostOutput, MemberEnd, OpenSocket};
+use bytes::Bytes;
+use executor::{Completer, Completion, completion};
+use posix::{BindError, CallResult, Listener, LocalFuture, Socket, Sockets, Stream, Time};
+use proto::Metadata;
+
+use crate::Machine;
+use crate::audience::{Audience, Traffic};
+use crate::members::News;
+
+/// Who waits for the end of a member that was started here, and what it has said.
+type RunsHere = (Completer<MemberEnd>, Rc<News>);
+
+/// What is open.
+#[derive(Default)]
+pub(crate) struct Calls {
+    last: Cell<u64>,
+    unary: RefCell<BTreeMap<u64, Completer<CallResult>>>,
+    streams: RefCell<BTreeMap<u64, Rc<StreamState>>>,
+    pub(crate) acts: RefCell<BTreeMap<u64, Completer<Result<String, String>>>>,
+    pub(crate) members: RefCell<BTreeMap<u64, RunsHere>>,
+    pub(crate) last_edit: Cell<u64>,
+    pub(crate) edits: RefCell<BTreeMap<u64, Completer<Option<Bytes>>>>,
+    pub(crate) sockets: RefCell<BTreeMap<u64, Completer<Vec<OpenSocket>>>>,
+    /// Which process has made a call, opened a stream or started a member, as long as that lasts.
+    pub(crate) owners: RefCell<BTreeMap<u64, u32>>,
+}
+
+impl Calls {
+    /// A number that no other call of this machine has.
+    pub(crate) fn number(&self) -> u64 {
+        self.last.set(self.last.get() + 1);
+        self.last.get()
+    }
+
+    pub(crate) fn go_on_from(&self, before: &Calls) {
+        self.last.set(before.last.get());
+        self.last_edit.set(before.last_edit.get());
+    }
+}
+
+struct StreamState {
+    /// At the console where it was opened.
+    audience: Rc<dyn Audience>,
+    messages: RefCell<VecDeque<Bytes>>,
+    end: RefCell<Option<CallResult>>,
+    wakers: RefCell<Vec<Waker>>,
+}
+
+impl StreamState {
+    fn wake(&self) {
+        let wakers = std::mem::take(&mut *self.wakers.borrow_mut());
+        wakers.into_iter().for_each(Waker::wake);
+    }
+}
+
+impl Sockets for Machine {
+    fn resolve(&self, name: &str) -> Option<String> {
+        self.address_of(name)
+    }
+
+    fn addresses(&self, name: &str) -> Vec<String> {
+        self.addresses_of(name)
+    }
+
+    fn call(
+        &self,
+        address: &str,
+        method: &str,
+        metadata: Metadata,
+        request: Bytes,
+    ) -> LocalFuture<'static, CallResult> {
+        let call = self.parts.calls.number();
+        let (completer, waiting) = completion();
+        self.parts.calls.unary.borrow_mut().insert(call, completer);
+        self.parts.calls.owners.borrow_mut().insert(call, self.pid);
+        let (address, method) = (address.to_string(), method.to_string());
+        self.output(HostOutput::Call { call, address, method, metadata, request });
+        Box::pin(Call { machine: self.clone(), call, waiting, done: false })
+    }
+
+    fn open(&self, address: &str, method: &str, metadata: Metadata) -> Box<dyn Stream> {
+        let call = self.parts.calls.number();
+        let state = Rc::new(StreamState {
+            audience: self.desk.audience.clone(),
+            messages: RefCell::default(),
+            end: RefCell::default(),
+            wakers: RefCell::default(),
+        });
+        self.parts.calls.streams.borrow_mut().insert(call, state.clone());
+        self.parts.calls.owners.borrow_mut().insert(call, self.pid);
+        state.audience.stream(self.clock().now_us(), call, Traffic::Opened(method));
+        let (address, method) = (address.to_string(), method.to_string());
+        self.output(HostOutput::Open { call, address, method, metadata });
+        Box::new(OpenStream { machine: self.clone(), call, state, closed: Cell::new(false) })
+    }
+
+    fn listen(&self, address: &str) -> Result<Box<dyn Listener>, BindError> {
+        self.listen_at(address)
+    }
+
+    fn sockets(&self) -> LocalFuture<'_, Vec<Socket>> {
+        Box::pin(self.all_sockets())
+    }
+}
+
+impl Machine {
+    fn tell(&self, call: u64, state: &StreamState, heard: Traffic<'_>) {
+        state.audience.stream(self.clock().now_us(), call, heard);
+    }
+
+    /// A message of an open stream came.
+    pub(crate) fn stream_message(&self, call: u64, message: Bytes) {
+        let state = self.parts.calls.streams.borrow().get(&call).cloned();
+        if let Some(state) = state {
+            self.tell(call, &state, Traffic::Received(&message));
+            state.messages.borrow_mut().push_back(message);
+            state.wake();
+        }
+    }
+
+    /// A call was answered, or a stream ended.
+    pub(crate) fn end_call(&self, call: u64, result: CallResult) {
+        // The borrows end before anything is woken or dropped.
+        let completer = self.parts.calls.unary.borrow_mut().remove(&call);
+        if let Some(completer) = completer {
+            completer.complete(result);
+            return;
+        }
+        let state = self.parts.calls.streams.borrow_mut().remove(&call);
+        if let Some(state) = state {
+            self.tell(call, &state, Traffic::Closed);
+            state.end.replace(Some(result));
+            state.wake();
+        }
+    }
+}
+
+/// Future of a unary call.
+struct Call {
+    machine: Machine,
+    call: u64,
+    waiting: Completion<CallResult>,
+    done: bool,
+}
+
+impl Future for Call {
+    type Output = CallResult;
+
+    fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<CallResult> {
+        let result = std::task::ready!(Pin::new(&mut self.waiting).poll(cx));
+        self.done = true;
+        Poll::Ready(result.unwrap_or(CallResult::ConnectionLost))
+    }
+}
+
+impl Drop for Call {
+    fn drop(&mut self) {
+        self.machine.parts.calls.owners.borrow_mut().remove(&self.call);
+        let open = self.machine.parts.calls.unary.borrow_mut().remove(&self.call);
+        if open.is_some() && !self.done {
+            self.machine.output(HostOutput::CancelCall { call: self.call });
+        }
+    }
+}
+
+struct OpenStream {
+    machine: Machine,
+    call: u64,
+    state: Rc<StreamState>,
+    closed: Cell<bool>,
+}
+
+impl OpenStream {
+    fn ended(&self) -> bool {
+        self.state.end.borrow().is_some()
+    }
+}
+
+impl Stream for OpenStream {
+    fn send(&self, message: Bytes) {
+        if !self.ended() && !self.closed.get() {
+            self.machine.tell(self.call, &self.state, Traffic::Sent(&message));
+            self.machine.output(HostOutput::Message { call: self.call, message });
+        }
+    }
+
+    fn close_send(&self) {
+        if !self.ended() && !self.closed.replace(true) {
+            self.machine.output(HostOutput::CloseSend { call: self.call });
+        }
+    }
+
+    fn next(&self) -> LocalFuture<'_, Result<Bytes, CallResult>> {
+        Box::pin(std::future::poll_fn(|cx| {
+            if let Some(message) = self.state.messages.borrow_mut().pop_front() {
+                return Poll::Ready(Ok(message));
+            }
+            if let Some(end) = self.state.end.borrow().clone() {
+                return Poll::Ready(Err(end));
+            }
+            let mut wakers = self.state.wakers.borrow_mut();
+            if !wakers.iter().any(|waker| waker.will_wake(cx.waker())) {
+                wakers.push(cx.waker().clone());
+            }
+            Poll::Pending
+        }))
+    }
+}
+
+impl Drop for OpenStream {
+    fn drop(&mut self) {
+        self.machine.parts.calls.owners.borrow_mut().remove(&self.call);
+        let open = self.machine.parts.calls.streams.borrow_mut().remove(&self.call);
+        self.machine.tell(self.call, &self.state, Traffic::Closed);
+        if open.is_some() {
+            self.machine.output(HostOutput::CancelCall { call: self.call });
+        }
+    }
+}

@@ -1,0 +1,338 @@
+//! The machine itself: what its parts share, and how its host drives it.
+
+use core::net::Ipv4Addr;
+use std::cell::{Cell, OnceCell, RefCell};
+use std::rc::Rc;
+
+use actor::{HostInput, HostOptions, HostOutput};
+use bytes::Bytes;
+use executor::{Clock, Executor};
+use frame::{Action, Micros};
+use posix::{
+    CallResult, DataDirs, Jq, Kernel, Lab, LocalFuture, Programs, Residents, Root, Time, User,
+};
+use proto::{Profile, Release};
+use rand_chacha::ChaCha8Rng;
+use rand_chacha::rand_core::{RngCore, SeedableRng};
+
+use crate::audience::Audience;
+use crate::calls::Calls;
+use crate::data_dirs::DirCopies;
+use crate::served::Served;
+use crate::table::Table;
+use crate::terminal::Keyboard;
+use crate::tree::Tree;
+
+/// A handle; clones are the same machine, and all handles of one are, whoever looks through them.
+#[derive(Clone)]
+pub struct Machine {
+    pub(crate) parts: Rc<Parts>,
+    /// Where its user sits.
+    pub(crate) desk: Rc<Desk>,
+    user: User,
+    release: Release,
+    /// What its files are to whoever is in a container.
+    pub(crate) root: Option<Rc<Root>>,
+    /// The process that it is seen by; 0 for nobody's.
+    pub(crate) pid: u32,
+}
+
+/// A console: a terminal with a person, or none.
+pub(crate) struct Desk {
+    pub(crate) is_terminal: bool,
+    /// The exec whose output it shows.
+    pub(crate) exec: Cell<u64>,
+    pub(crate) keyboard: Keyboard,
+    pub(crate) audience: Rc<dyn Audience>,
+}
+
+impl Desk {
+    fn new(is_terminal: bool, audience: Rc<dyn Audience>) -> Rc<Desk> {
+        let keyboard = Keyboard::default();
+        Rc::new(Desk { is_terminal, exec: Cell::new(0), keyboard, audience })
+    }
+}
+
+/// One field for each thing that a machine has; the file of that name works on it.
+pub(crate) struct Parts {
+    name: String,
+    pub(crate) address: Option<Ipv4Addr>,
+    seed: u64,
+    epoch_us: Cell<u64>,
+    executor: Executor,
+    clock: Clock,
+    chance: RefCell<ChaCha8Rng>,
+    steps: Cell<u32>,
+    /// Of the present turn.
+    outputs: RefCell<Vec<HostOutput>>,
+    pub(crate) printed_bytes: Cell<usize>,
+    pub(crate) tree: RefCell<Tree>,
+    pub(crate) table: Rc<Table>,
+    pub(crate) calls: Calls,
+    pub(crate) served: Served,
+    pub(crate) data_dirs: DirCopies,
+    residents: Residents,
+    programs: Box<dyn Programs>,
+    jq: OnceCell<Jq>,
+}
+
+impl Parts {
+    pub(crate) fn output(&self, output: HostOutput) {
+        self.outputs.borrow_mut().push(output);
+    }
+}
+
+/// Interpreter steps that a process makes in one millisecond of virtual time, so that an endless
+/// loop is a slow process and not the end of the page.
+const STEPS_PER_MS: u32 = 200;
+
+impl Machine {
+    /// A machine as it is before anything runs there. Its processes share the seed's stream that has
+    /// its name.
+    pub fn new(
+        options: &HostOptions,
+        programs: Box<dyn Programs>,
+        audience: Rc<dyn Audience>,
+    ) -> Machine {
+        let mut key = [0; 32];
+        key[..8].copy_from_slice(&options.seed.to_le_bytes());
+        let purpose = format!("host {}", options.name);
+        for (slot, byte) in key[8..].iter_mut().zip(purpose.bytes()) {
+            *slot = byte;
+        }
+        let parts = Parts {
+            name: options.name.clone(),
+            address: options.address,
+            seed: options.seed,
+            epoch_us: Cell::new(options.epoch_us),
+            executor: Executor::new(),
+            clock: Clock::default(),
+            chance: RefCell::new(ChaCha8Rng::from_seed(key)),
+            steps: Cell::new(0),
+            outputs: RefCell::default(),
+            printed_bytes: Cell::new(0),
+            tree: RefCell::new(Tree::new(options.epoch_us)),
+            table: Rc::default(),
+            calls: Calls::default(),
+            served: Served::default(),
+            data_dirs: DirCopies::default(),
+            residents: Residents::default(),
+            programs,
+            jq: OnceCell::new(),
+        };
+        let machine = Machine {
+            parts: Rc::new(parts),
+            desk: Desk::new(options.terminal, audience),
+            user: User::ROOT,
+            release: options.profile.release(),
+            root: None,
+            pid: 0,
+        };
+        for dir in &options.data_dirs {
+            // A device in the way leaves it out.
+            let _ = machine.kernel().make_dirs(dir.as_bytes(), User::ROOT);
+            machine.add_data_dir(dir.as_bytes());
+        }
+        machine
+    }
+
+    /// All that ran here is gone at once, without a word. Numbers go on in what stands in its place, so that no
+    /// late answer is taken for another.
+    pub fn make_way_for(&self, next: &Machine) {
+        self.parts.executor.clear();
+        self.take_outputs();
+        next.parts.calls.go_on_from(&self.parts.calls);
+        if let Some(jq) = self.parts.jq.get() {
+            next.set_jq(jq.clone());
+        }
+    }
+
+    /// The same machine from a console of its own.
+    pub fn at_console(&self, is_terminal: bool, audience: Rc<dyn Audience>) -> Machine {
+        Machine { desk: Desk::new(is_terminal, audience), ..self.clone() }
+    }
+
+    /// The same machine as that user sees it.
+    pub fn seen_by(&self, user: User) -> Machine {
+        Machine { user, ..self.clone() }
+    }
+
+    /// All of it, as root sees it.
+    pub(crate) fn whole(&self) -> Machine {
+        Machine { user: User::ROOT, root: None, ..self.clone() }
+    }
+
+    /// The machine as its programs see it.
+    pub fn kernel(&self) -> Rc<dyn Kernel> {
+        Rc::new(self.clone())
+    }
+
+    /// Lets time pass, and all that was waiting for it happen.
+    pub fn advance(&self, now_us: Micros) {
+        self.parts.clock.advance(now_us);
+        self.run();
+    }
+
+    /// Adds a task.
+    pub fn spawn(&self, task: impl Future<Output = ()> + 'static) {
+        self.parts.executor.spawn(task);
+    }
+
+    /// Runs its tasks until each of them waits.
+    pub fn run(&self) {
+        self.parts.executor.run_until_stalled();
+    }
+
+    /// When time will matter next.
+    pub fn next_due_us(&self) -> Option<Micros> {
+        self.parts.clock.next_due_us()
+    }
+
+    /// An answer to something that a program here has asked for.
+    pub fn answer(&self, input: HostInput) {
+        match input {
+            HostInput::Message { call, message } => self.stream_message(call, message),
+            HostInput::Reply { call, result } => self.end_call(call, CallResult::Reply(result)),
+            HostInput::Refused { call } => self.end_call(call, CallResult::Refused),
+            HostInput::ConnectionLost { call } => self.end_call(call, CallResult::ConnectionLost),
+            HostInput::MemberEnded { process, end } => self.member_ended(process, end),
+            HostInput::MemberSaid { process, news } => self.member_said(process, news),
+            HostInput::MemberPaused { process, is_paused } => {
+                self.member_paused(process, is_paused)
+            }
+            HostInput::Clock { by_us } => self.move_clock(by_us),
+            HostInput::DataDirs { call, dirs } => self.data_dirs_read(call, dirs),
+            HostInput::Sockets { call, sockets } => self.sockets_read(call, sockets),
+            HostInput::LabReply { call, result } => self.end_act(call, result),
+            HostInput::Edited { edit, text } => self.edited(edit, text),
+            HostInput::Served { .. }
+            | HostInput::ServedMessage { .. }
+            | HostInput::ServedEnd { .. } => self.visited(input),
+            // These are the console's business.
+            HostInput::Lost
+            | HostInput::Exec { .. }
+            | HostInput::Interrupt
+            | HostInput::EndOfInput
+            | HostInput::At { .. } => {}
+        }
+    }
+
+    pub fn output(&self, output: HostOutput) {
+        self.parts.output(output);
+    }
+
+    /// Adds bytes to what the console shows, as part of the exec that runs there.
+    pub(crate) fn show(&self, stderr: bool, bytes: &[u8]) {
+        let present = self.desk.exec.get();
+        let mut outputs = self.parts.outputs.borrow_mut();
+        if let Some(HostOutput::Print { exec, stderr: to, text }) = outputs.last_mut()
+            && (*exec, *to) == (present, stderr)
+        {
+            *text = [text.as_ref(), bytes].concat().into();
+            return;
+        }
+        let text = Bytes::copy_from_slice(bytes);
+        outputs.push(HostOutput::Print { exec: present, stderr, text });
+    }
+
+    /// What came of the turn, which is over.
+    pub fn take_outputs(&self) -> Vec<HostOutput> {
+        self.parts.printed_bytes.set(0);
+        std::mem::take(&mut self.parts.outputs.borrow_mut())
+    }
+
+    /// Says where the jq language is. The first one stays.
+    pub fn set_jq(&self, module: Jq) {
+        let _ = self.parts.jq.set(module);
+    }
+}
+
+impl Kernel for Machine {
+    fn name(&self) -> &str {
+        self.root.as_ref().map_or(&self.parts.name, |root| &root.host_name)
+    }
+
+    fn programs(&self) -> &dyn Programs {
+        &*self.parts.programs
+    }
+
+    fn residents(&self) -> &Residents {
+        &self.parts.residents
+    }
+
+    fn user(&self) -> User {
+        self.user
+    }
+
+    fn as_user(&self, user: User) -> Rc<dyn Kernel> {
+        Rc::new(self.seen_by(user))
+    }
+
+    fn as_release(&self, release: Release) -> Rc<dyn Kernel> {
+        Rc::new(Machine { release, ..self.clone() })
+    }
+
+    fn as_container(&self, root: Rc<Root>) -> Rc<dyn Kernel> {
+        Rc::new(Machine { root: Some(root), ..self.clone() })
+    }
+
+    fn as_process(&self, pid: u32) -> Rc<dyn Kernel> {
+        Rc::new(Machine { pid, ..self.clone() })
+    }
+}
+
+impl Time for Machine {
+    fn executor(&self) -> &Executor {
+        &self.parts.executor
+    }
+
+    fn clock(&self) -> &Clock {
+        &self.parts.clock
+    }
+
+    fn epoch_us(&self) -> u64 {
+        self.parts.epoch_us.get()
+    }
+
+    fn move_clock(&self, by_us: i64) {
+        let epoch_us = self.parts.epoch_us.get().saturating_add_signed(by_us);
+        self.parts.epoch_us.set(epoch_us);
+        self.output(HostOutput::Clock { epoch_us });
+    }
+
+    fn random_u64(&self) -> u64 {
+        self.parts.chance.borrow_mut().next_u64()
+    }
+
+    fn step_us(&self) -> Micros {
+        let steps = self.parts.steps.get() + 1;
+        self.parts.steps.set(steps % STEPS_PER_MS);
+        if steps == STEPS_PER_MS { 1_000 } else { 0 }
+    }
+}
+
+impl Lab for Machine {
+    fn seed(&self) -> u64 {
+        self.parts.seed
+    }
+
+    fn release(&self) -> Release {
+        self.release
+    }
+
+    fn want_profile(&self, profile: Profile) {
+        self.output(HostOutput::Profile { profile: profile.minor_version().into() });
+    }
+
+    fn act(&self, action: Action) -> LocalFuture<'_, Result<String, String>> {
+        Box::pin(self.lab(action))
+    }
+
+    fn edit(&self, path: &[u8], text: Bytes) -> LocalFuture<'_, Option<Bytes>> {
+        Box::pin(self.open_editor(String::from_utf8_lossy(path).into_owned(), text))
+    }
+
+    fn jq(&self) -> Option<&Jq> {
+        self.parts.jq.get()
+    }
+}

@@ -1,0 +1,174 @@
+//! Members of etcd that programs here have started, the `lab` command, and the editor: what the
+//! machine asks of those around it.
+
+use std::cell::RefCell;
+use std::collections::VecDeque;
+use std::pin::Pin;
+use std::rc::Rc;
+use std::task::{Context, Poll, Waker};
+
+use actor::{HostOutput, MemberEnd, MemberNews, MemberStart, Socket};
+use bytes::Bytes;
+use executor::{Completion, completion};
+use frame::Action;
+use posix::{Members, Proc, RunningMember, SIGKILL};
+
+use crate::Machine;
+use crate::machine::Parts;
+
+impl Members for Machine {
+    fn start_member(&self, mut start: MemberStart) -> Box<dyn RunningMember> {
+        let process = self.parts.calls.number();
+        let (completer, ended) = completion();
+        start.names = self.all_names();
+        start.data_dir = self.outside_text(&start.data_dir);
+        start.wal_dir = start.wal_dir.map(|dir| self.outside_text(&dir));
+        let addresses = [&start.peer_addresses, &start.client_addresses, &start.metrics_addresses];
+        let sockets = addresses.into_iter().flatten().filter_map(|it| Socket::parse(it));
+        let news = Rc::new(News { listens: sockets.collect(), ..News::default() });
+        self.parts.calls.members.borrow_mut().insert(process, (completer, news.clone()));
+        self.parts.calls.owners.borrow_mut().insert(process, self.pid);
+        self.output(HostOutput::StartMember { process, start: Box::new(start) });
+        Box::new(Running { machine: self.clone(), process, news, ended })
+    }
+}
+
+impl Machine {
+    /// The machine's own path for one that a container has.
+    fn outside_text(&self, path: &str) -> String {
+        self.outside(path.as_bytes()).text().into_owned()
+    }
+
+    pub(crate) async fn lab(&self, action: Action) -> Result<String, String> {
+        let call = self.parts.calls.number();
+        let (completer, waiting) = completion();
+        self.parts.calls.acts.borrow_mut().insert(call, completer);
+        self.output(HostOutput::Lab { call, action });
+        waiting.await.unwrap_or_else(|| Err("no answer".into()))
+    }
+
+    pub(crate) fn end_act(&self, call: u64, result: Result<String, String>) {
+        let completer = self.parts.calls.acts.borrow_mut().remove(&call);
+        if let Some(completer) = completer {
+            completer.complete(result);
+        }
+    }
+
+    pub(crate) async fn open_editor(&self, path: String, text: Bytes) -> Option<Bytes> {
+        let edit = self.parts.calls.last_edit.get() + 1;
+        self.parts.calls.last_edit.set(edit);
+        let (completer, waiting) = completion();
+        self.parts.calls.edits.borrow_mut().insert(edit, completer);
+        self.output(HostOutput::Edit { exec: self.desk.exec.get(), edit, path, text });
+        waiting.await.flatten()
+    }
+
+    /// The editor was closed.
+    pub(crate) fn edited(&self, edit: u64, text: Option<Bytes>) {
+        let completer = self.parts.calls.edits.borrow_mut().remove(&edit);
+        if let Some(completer) = completer {
+            completer.complete(text);
+        }
+    }
+
+    pub(crate) fn member_ended(&self, process: u64, end: MemberEnd) {
+        let was_killed = end == MemberEnd::Killed;
+        let member = self.parts.calls.members.borrow_mut().remove(&process);
+        if let Some((completer, _)) = member {
+            completer.complete(end);
+        }
+        // A process that stands still does not look at what has become of its member.
+        let stopped = self.process_of(process).filter(|proc| was_killed && proc.is_stopped());
+        if let Some(proc) = stopped {
+            proc.signal(SIGKILL);
+        }
+    }
+
+    /// Somebody has paused the member itself, or let it go on: its process was stopped or continued.
+    pub(crate) fn member_paused(&self, process: u64, is_paused: bool) {
+        if let Some(proc) = self.process_of(process) {
+            proc.set_stopped(is_paused);
+        }
+    }
+
+    /// Whether a member that was started here leaves no room for a program there.
+    pub(crate) fn members_listen(&self, at: Socket) -> bool {
+        let members = self.parts.calls.members.borrow();
+        members.values().any(|(_, news)| news.listens.iter().any(|own| own.collides(at)))
+    }
+
+    fn process_of(&self, member: u64) -> Option<Rc<Proc>> {
+        let pid = self.parts.calls.owners.borrow().get(&member).copied();
+        pid.and_then(|pid| self.parts.table.get(pid))
+    }
+
+    pub(crate) fn member_said(&self, process: u64, said: MemberNews) {
+        let member = self.parts.calls.members.borrow();
+        if let Some((_, news)) = member.get(&process) {
+            news.queue.borrow_mut().push_back(said);
+            let wakers = std::mem::take(&mut *news.wakers.borrow_mut());
+            wakers.into_iter().for_each(Waker::wake);
+        }
+    }
+}
+
+impl Parts {
+    /// Members stand still with their process, and go on with it.
+    pub(crate) fn pause_members(&self, pid: u32, is_paused: bool) {
+        let owners = self.calls.owners.borrow();
+        for process in self.calls.members.borrow().keys() {
+            if owners.get(process) == Some(&pid) {
+                self.output(HostOutput::PauseMember { process: *process, is_paused });
+            }
+        }
+    }
+}
+
+/// What a member has said and its program has not heard.
+#[derive(Default)]
+pub(crate) struct News {
+    /// Where it listens.
+    listens: Vec<Socket>,
+    queue: RefCell<VecDeque<MemberNews>>,
+    wakers: RefCell<Vec<Waker>>,
+}
+
+struct Running {
+    machine: Machine,
+    process: u64,
+    news: Rc<News>,
+    ended: Completion<MemberEnd>,
+}
+
+impl RunningMember for Running {
+    fn poll_news(&self, cx: &Context<'_>) -> Poll<MemberNews> {
+        if let Some(news) = self.news.queue.borrow_mut().pop_front() {
+            return Poll::Ready(news);
+        }
+        self.news.wakers.borrow_mut().push(cx.waker().clone());
+        Poll::Pending
+    }
+
+    fn stop(&self) {
+        self.machine.output(HostOutput::SignalMember { process: self.process, kill: false });
+    }
+}
+
+impl Future for Running {
+    type Output = MemberEnd;
+
+    fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<MemberEnd> {
+        let end = std::task::ready!(Pin::new(&mut self.ended).poll(cx));
+        Poll::Ready(end.unwrap_or(MemberEnd::Killed))
+    }
+}
+
+impl Drop for Running {
+    fn drop(&mut self) {
+        self.machine.parts.calls.owners.borrow_mut().remove(&self.process);
+        let running = self.machine.parts.calls.members.borrow_mut().remove(&self.process);
+        if running.is_some() {
+            self.machine.output(HostOutput::SignalMember { process: self.process, kill: true });
+        }
+    }
+}

@@ -1,0 +1,139 @@
+//! `watch`: a command again and again, until Ctrl-C.
+//!
+//! A real `watch` paints over its screen. A console of blocks has none to paint over, so what is
+//! printed is the first output and then, with a new heading, every output that differs from the one
+//! before: the last block is what a screen would show.
+
+use std::pin::{Pin, pin};
+use std::task::Poll;
+
+use executor::pipe;
+use posix::{
+    Fd, Given, Options, Process, Reader, ToolResult, duration_us, flag, format_date, value,
+};
+
+const INTERVAL_US_MIN: u64 = 100_000;
+/// Width of a heading.
+const COLUMNS: usize = 80;
+
+pub(super) const WATCH: Options = Options::new(&[
+    value('n', "interval"),
+    flag('t', "no-title"),
+    flag('g', "chgexit"),
+    flag('e', "errexit"),
+    flag('x', "exec"),
+    // Nothing rings, and there are no colours but the command's own.
+    flag('b', "beep").idle(),
+    flag('c', "color").idle(),
+    flag('p', "precise").idle(),
+    flag('w', "no-wrap").idle(),
+])
+.without("d --differences q --equexit h v")
+.in_front();
+
+/// What the words ask for.
+struct Wish {
+    interval_us: u64,
+    title: bool,
+    /// Ends when the output changes.
+    until_change: bool,
+    /// Ends when the command fails.
+    until_failure: bool,
+    /// The words are the command, and no text for a shell.
+    is_direct: bool,
+    command: Vec<String>,
+}
+
+const USAGE: &str = "Usage:\n watch [-n SECONDS] [-t] [-g] [-e] COMMAND\n";
+
+fn wish(options: &Given) -> Option<Wish> {
+    let interval_us = match options.value('n') {
+        Some(text) => duration_us(&text)?.max(INTERVAL_US_MIN),
+        None => 2_000_000,
+    };
+    let wish = Wish {
+        interval_us,
+        title: !options.has('t'),
+        until_change: options.has('g'),
+        until_failure: options.has('e'),
+        is_direct: options.has('x'),
+        command: posix::texts(&options.operands),
+    };
+    (!wish.command.is_empty()).then_some(wish)
+}
+
+pub(super) async fn watch(process: Process) -> ToolResult {
+    let options = process.options(&WATCH).await?;
+    let Some(wish) = wish(&options) else {
+        process.err(USAGE).await?;
+        return Ok(1);
+    };
+    let catch = process.proc.catch();
+    let mut running = pin!(repeat(&process, &wish));
+    std::future::poll_fn(|cx| {
+        // Ctrl-C is how one leaves it: no failure.
+        if catch.poll_next(cx).is_ready() {
+            return Poll::Ready(Ok(0));
+        }
+        running.as_mut().poll(cx)
+    })
+    .await
+}
+
+async fn repeat(process: &Process, wish: &Wish) -> ToolResult {
+    let text = wish.command.join(" ");
+    let mut shown: Option<Vec<u8>> = None;
+    loop {
+        let (status, output) = capture(process, wish, &text).await;
+        if shown.as_ref() != Some(&output) {
+            if wish.title {
+                process.out(heading(process, wish.interval_us, &text)).await?;
+            }
+            process.out(&output).await?;
+            if wish.until_change && shown.is_some() {
+                return Ok(0);
+            }
+            shown = Some(output);
+        }
+        if wish.until_failure && status != 0 {
+            return process.fail(status, "command exit with a non-zero status").await;
+        }
+        process.kernel.sleep_us(wish.interval_us).await;
+    }
+}
+
+fn heading(process: &Process, interval_us: u64, text: &str) -> String {
+    let tenths = interval_us / 100_000;
+    let left = format!("Every {}.{}s: {text}", tenths / 10, tenths % 10);
+    let date = format_date(process.kernel.wall_us(), "%a %b %e %H:%M:%S %Y");
+    let right = format!("{}: {date}", process.host_name());
+    let gap = COLUMNS.saturating_sub(left.chars().count() + right.len()).max(1);
+    format!("{left}{:gap$}{right}\n\n", "")
+}
+
+/// Runs a text in a shell; its status and all that it printed.
+async fn capture(process: &Process, wish: &Wish, text: &str) -> (i32, Vec<u8>) {
+    let (writer, reader) = pipe(1 << 16);
+    let mut child = match wish.is_direct {
+        true => process.child(wish.command.clone()),
+        false => process.child(["sh", "-c", text]),
+    };
+    child.io.set(1, Fd::Writer(writer.clone()));
+    child.io.set(2, Fd::Writer(writer));
+    let mut running = child.run();
+    let mut reader = Reader::new(Fd::Reader(reader));
+    let mut reading = pin!(reader.all());
+    let mut status = None;
+    std::future::poll_fn(|cx| {
+        if status.is_none()
+            && let Poll::Ready(end) = Pin::new(&mut running).poll(cx)
+        {
+            status = Some(end.status());
+        }
+        match (reading.as_mut().poll(cx), status) {
+            (Poll::Ready(output), status) => Poll::Ready((status.unwrap_or(0), output)),
+            (Poll::Pending, _) => Poll::Pending,
+        }
+    })
+    .await
+}

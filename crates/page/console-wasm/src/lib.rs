@@ -1,0 +1,77 @@
+//! `console.wasm`: the console host with its shell and its tools, in an instance of its own.
+//!
+//! A cluster needs none of it to elect a leader, so it is fetched once there is one. `web/worker.js`
+//! makes the instance in the conductor's worker and calls it for each turn of the host; what crosses
+//! the border are postcard bytes ([`actor::HostOptions`], [`actor::HostInput`],
+//! [`actor::ConsoleTurn`]). The jq language is a module of its own again, which the worker fetches
+//! when the first jq runs ([`JqModule`]). A shell: it decides nothing.
+
+#![deny(clippy::unwrap_used)]
+
+#[path = "../../lab-wasm/src/random.rs"]
+mod random;
+#[path = "../../lab-wasm/src/room.rs"]
+mod room;
+
+use std::cell::RefCell;
+
+use actor::{Actor, Console, ConsoleTurn, HostInput, HostOptions, Micros};
+use host::Host;
+use wasm_bindgen::prelude::{JsValue, wasm_bindgen};
+
+#[cfg(target_arch = "wasm32")]
+#[global_allocator]
+static ALLOCATOR: talc::wasm::WasmDynamicTalc = talc::wasm::new_wasm_dynamic_allocator();
+
+thread_local! {
+    static HOST: RefCell<Option<Host>> = const { RefCell::new(None) };
+}
+
+#[wasm_bindgen]
+extern "C" {
+    /// Where `web/worker.js` keeps `jq.wasm`.
+    pub type JqModule;
+
+    /// A [`jq::Request`] in, a [`jq::Answer`] out: a function of its input. It returns once the answer
+    /// is there, and throws a text that says why there is none.
+    #[wasm_bindgen(method, catch)]
+    fn run(this: &JqModule, request: &[u8]) -> Result<Vec<u8>, JsValue>;
+}
+
+/// Makes the host, once, before its first turn.
+#[wasm_bindgen]
+pub fn console_init(options: &[u8], jq: JqModule) {
+    console_error_panic_hook::set_once();
+    let options: HostOptions = frame::decode(options).expect("the lab of this very build wrote it");
+    let mut host = Host::new(options);
+    host.set_jq(std::rc::Rc::new(move |request| {
+        let answer = jq.run(&frame::encode(request));
+        let answer = answer.map_err(|why| why.as_string().unwrap_or_default())?;
+        frame::decode(&answer)
+    }));
+    HOST.set(Some(host));
+}
+
+/// One turn: time and inputs go in, what was done and how the host stands come out.
+#[wasm_bindgen]
+pub fn console_turn(bytes: &[u8]) -> Vec<u8> {
+    let (now, inputs): (Micros, Vec<HostInput>) =
+        frame::decode(bytes).expect("the lab of this very build wrote it");
+    room::make();
+    HOST.with_borrow_mut(|host| {
+        let Some(host) = host else { return Vec::new() };
+        let outputs = host.turn(now, inputs);
+        let (prompts, next_wake, services) = (host.prompts(), host.next_wake(), host.services());
+        frame::encode(&ConsoleTurn { outputs, next_wake, prompts, services })
+    })
+}
+
+/// A question beside its turns: [`actor::Ask`] in, [`actor::Answer`] out.
+#[wasm_bindgen]
+pub fn console_ask(bytes: &[u8]) -> Vec<u8> {
+    let question: actor::Ask = frame::decode(bytes).expect("the lab of this very build wrote it");
+    HOST.with_borrow(|host| {
+        let Some(host) = host else { return Vec::new() };
+        frame::encode(&host.ask(question))
+    })
+}

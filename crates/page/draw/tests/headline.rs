@@ -1,0 +1,210 @@
+//! The headline of typical moments: who leads, who can write, who is cut off.
+
+use draw::{Language, headline};
+use expect_test::{Expect, expect};
+use frame::{Frame, LinkView, MemberView, Role, Status};
+
+/// Members by name, role and term, with those links cut both ways.
+fn frame(members: &[(&str, Role, u64)], cuts: &[(&str, &str)]) -> Frame {
+    let member = |(name, role, term): &(&str, Role, u64)| MemberView {
+        name: (*name).into(),
+        role: *role,
+        term: *term,
+        status: Status::Running,
+        last_index: 9,
+        matches: members.iter().map(|(name, ..)| ((*name).into(), 9)).collect(),
+        votes_granted: vec![(*name).into()],
+        ..MemberView::default()
+    };
+    let both = cuts.iter().flat_map(|(a, b)| [(a, b), (b, a)]);
+    let link = |(a, b): (&&str, &&str)| LinkView {
+        from: (*a).into(),
+        to: (*b).into(),
+        cut: true,
+        ..Default::default()
+    };
+    Frame {
+        members: members.iter().map(member).collect(),
+        links: both.map(link).collect(),
+        ..Frame::default()
+    }
+}
+
+fn says(frame: &Frame, expected: Expect) {
+    let said = headline(frame, &Language::ENGLISH);
+    let tone = if said.is_bad { " !" } else { "" };
+    expected.assert_eq(&format!("{}{tone}\n{}", said.text, said.detail));
+}
+
+const LEADS: Role = Role::Leader;
+const FOLLOWS: Role = Role::Follower;
+const ASKS: Role = Role::Candidate;
+
+/// All pairs between these two groups.
+fn between<'n>(left: &[&'n str], right: &[&'n str]) -> Vec<(&'n str, &'n str)> {
+    left.iter().flat_map(|a| right.iter().map(move |b| (*a, *b))).collect()
+}
+
+#[test]
+fn a_leader_that_all_hear_says_what_is_decided_and_who_may_fail() {
+    let calm = frame(&[("m1", LEADS, 2), ("m2", FOLLOWS, 2), ("m3", FOLLOWS, 2)], &[]);
+    says(
+        &calm,
+        expect![[r#"
+        m1 leads term 2
+        entry 9 on 3 of 3, 2 needed. One more may fail"#]],
+    );
+}
+
+#[test]
+fn the_leader_of_a_majority_keeps_it_whatever_a_minority_tries() {
+    let cuts = between(&["m1", "m2"], &["m3", "m4", "m5"]);
+    for (role, term) in [(ASKS, 11), (Role::PreCandidate, 11), (FOLLOWS, 2), (LEADS, 2)] {
+        let minority = [("m1", FOLLOWS, 2), ("m2", role, term)];
+        let majority = [("m3", LEADS, 3), ("m4", FOLLOWS, 3), ("m5", FOLLOWS, 3)];
+        let said =
+            headline(&frame(&[&minority[..], &majority].concat(), &cuts), &Language::ENGLISH);
+        let expected = ("m3 leads term 3", "m1, m2: cut off, cannot write or elect");
+        assert_eq!((said.text.as_str(), said.detail.as_str()), expected, "{role:?} {term}");
+    }
+}
+
+#[test]
+fn a_leader_that_lost_its_majority_does_not_lead() {
+    let cuts = between(&["m1"], &["m2", "m3"]);
+    let mut frame = frame(&[("m1", LEADS, 2), ("m2", FOLLOWS, 2), ("m3", FOLLOWS, 2)], &cuts);
+    says(
+        &frame,
+        expect![[r#"
+        m1 has lost its majority
+        an election needs 2 of 3"#]],
+    );
+    // Until the others elect one.
+    frame.members[2].role = ASKS;
+    frame.members[2].term = 3;
+    says(
+        &frame,
+        expect![[r#"
+        m3 asks for votes, term 3
+        1 of 3 granted, 2 needed"#]],
+    );
+}
+
+#[test]
+fn a_split_vote_has_a_name_once_nobody_can_win() {
+    let mut frame = frame(&[("m1", FOLLOWS, 2), ("m2", ASKS, 3), ("m3", ASKS, 3)], &[]);
+    says(
+        &frame,
+        expect![[r#"
+        m3 asks for votes, term 3
+        1 of 3 granted, 2 needed"#]],
+    );
+    frame.members[0].status = Status::Stopped;
+    says(
+        &frame,
+        expect![[r#"
+        Split vote: m2, m3 asked at once
+        nobody wins term 3, the next try decides"#]],
+    );
+}
+
+#[test]
+fn a_cluster_that_never_had_a_leader_has_lost_none() {
+    let mut first = frame(&[("m1", FOLLOWS, 1), ("m2", FOLLOWS, 1), ("m3", FOLLOWS, 1)], &[]);
+    for member in &mut first.members[1..] {
+        member.status = Status::Stopped;
+    }
+    let cell = |term| frame::LogCell { index: 3, term, label: "add m3".into() };
+    first.members[0].cells = vec![cell(1)];
+    says(
+        &first,
+        expect![[r#"
+        No majority yet
+        1 of 3 run, 2 needed"#]],
+    );
+    first.members[0].cells.push(cell(2));
+    assert!(headline(&first, &Language::ENGLISH).is_bad);
+}
+
+#[test]
+fn too_few_members_and_too_many_cuts_are_told_apart() {
+    let mut lost = frame(&[("m1", LEADS, 2), ("m2", FOLLOWS, 2), ("m3", FOLLOWS, 2)], &[]);
+    for member in &mut lost.members[1..] {
+        member.status = Status::Crashed;
+    }
+    says(
+        &lost,
+        expect![[r#"
+        Quorum lost: nobody can write !
+        1 of 3 run, 2 needed"#]],
+    );
+    let cuts = [("m1", "m2"), ("m2", "m3"), ("m1", "m3")];
+    let alone = frame(&[("m1", LEADS, 2), ("m2", FOLLOWS, 2), ("m3", FOLLOWS, 2)], &cuts);
+    says(
+        &alone,
+        expect![[r#"
+        No side has a majority: nobody can write !
+        at most 1 of 3 together, 2 needed"#]],
+    );
+}
+
+#[test]
+fn who_is_down_and_who_catches_up_is_told_beside_the_leader() {
+    let mut frame = frame(&[("m1", LEADS, 2), ("m2", FOLLOWS, 2), ("m3", FOLLOWS, 2)], &[]);
+    frame.members[2].status = Status::Stopped;
+    says(
+        &frame,
+        expect![[r#"
+        m1 leads term 2
+        down: m3. No member may fail"#]],
+    );
+    frame.members[2].status = Status::Running;
+    frame.members[2].role = Role::Learner;
+    frame.members[0].last_index = 400;
+    frame.members[0].matches = vec![("m2".into(), 400), ("m3".into(), 120)];
+    says(
+        &frame,
+        expect![[r#"
+        m1 leads term 2
+        m3, a learner, catches up: 120 of 400 entries"#]],
+    );
+    // What is being decided is told first.
+    frame.members[0].matches = vec![("m2".into(), 399), ("m3".into(), 120)];
+    says(
+        &frame,
+        expect![[r#"
+        m1 leads term 2
+        entry 400 on 1 of 2, 2 needed. No member may fail"#]],
+    );
+}
+
+#[test]
+fn two_clusters_are_two() {
+    let mut frame = frame(&[("m1", LEADS, 2), ("r1", LEADS, 4)], &[]);
+    (frame.members[0].cluster_id, frame.members[1].cluster_id) = (7, 8);
+    says(
+        &frame,
+        expect![[r#"
+        2 clusters, each for itself
+        m1 leads term 2 · r1 leads term 4"#]],
+    );
+}
+
+#[test]
+fn lost_writes_are_news_for_a_while() {
+    let loss = |number: u64| frame::Loss {
+        time_us: 1_000_000,
+        leader: "m1".into(),
+        writes: (1..=number).map(|n| format!("key{n} (revision {n})")).collect(),
+    };
+    let mut after = frame(&[("m1", LEADS, 2), ("m2", FOLLOWS, 2)], &[]);
+    (after.time_us, after.losses) = (2_000_000, vec![loss(6)]);
+    says(
+        &after,
+        expect![[r#"
+        m1 leads term 2 !
+        Acknowledged writes are lost: key1 (revision 1), key2 (revision 2), key3 (revision 3), key4 (revision 4), key5 (revision 5), +1"#]],
+    );
+    after.time_us += 30_000_000;
+    assert!(!headline(&after, &Language::ENGLISH).is_bad);
+}

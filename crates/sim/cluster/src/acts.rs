@@ -1,0 +1,428 @@
+//! What people and scripts do to the cluster: processes, data directories and cuts.
+
+use frame::{Action, Kind};
+use member::{Input, TICK_US, Trace};
+use proto::Profile;
+
+use crate::events::role_text;
+use crate::queue::Event;
+use crate::slot::Process;
+use crate::tamper::Planted;
+use crate::world::{Notice, Wait};
+use crate::{ActorId, HostInput, Micros, World};
+use crate::{MemberEnd, MemberNews};
+
+impl World {
+    /// Does an action now. The answer is what `lab` prints; the error its one line.
+    pub fn act(&mut self, action: &Action) -> Result<String, String> {
+        self.act_at(self.now(), action)
+    }
+
+    /// Does an action that is due at `time`: nothing later has happened yet.
+    pub(crate) fn act_at(&mut self, time: Micros, action: &Action) -> Result<String, String> {
+        self.catch_up();
+        match action {
+            Action::Member { kind, member } => {
+                let actor = self.member_named(member)?;
+                self.member_act(time, actor, *kind)?;
+            }
+            Action::Cut { groups } => self.cut(time, groups)?,
+            Action::CutOneWay { from, to } => self.cut_one_way(time, from, to)?,
+            Action::Heal => {
+                if self.options.planted != Some(Planted::NoHealing) {
+                    self.network.heal();
+                    self.send_again(time);
+                }
+                self.log.act(time, "lab", "all links are mended");
+            }
+            Action::Disk { member, fault } => {
+                let actor = self.member_named(member)?;
+                self.disk_fault(time, actor, *fault)?;
+            }
+            Action::Upgrade { member, release } => self.upgrade(time, member, release)?,
+            Action::Clock { machine, by_s } => self.move_clock(time, machine, *by_s)?,
+            Action::Lose { machine } => self.lose_machine(time, machine)?,
+            Action::Status => return Ok(self.status_text()),
+            other => return Err(format!("'{}' is not about the cluster", other.as_command())),
+        }
+        Ok(String::new())
+    }
+
+    /// Position of the member with this name; `leader` is whoever leads.
+    pub fn member_named(&self, name: &str) -> Result<u16, String> {
+        let found = self.members.iter().position(|slot| slot.name == name);
+        match found {
+            Some(at) => Ok(at as u16),
+            None if name == "leader" => self.leader().ok_or_else(|| "no leader now".into()),
+            None => Err(format!("no member named '{name}'")),
+        }
+    }
+
+    /// Registers a `lab wait` or `lab settle`; it is answered as soon as it is true.
+    pub(crate) fn wait(&mut self, time: Micros, action: Action, origin: Option<(u16, u64)>) {
+        let Some((host, call)) = origin else { return };
+        let port = match &action {
+            Action::Wait { target } => match self.port_by_target(target) {
+                Ok(port) => Some(port),
+                Err(text) => return self.lab_reply(time, origin, Err(text)),
+            },
+            _ => None,
+        };
+        self.waits.push(Wait { host, call, port });
+        self.answer_waits(time);
+    }
+
+    /// Checked after every step of any member, so that the answer's time depends on nothing else.
+    pub(crate) fn answer_waits(&mut self, time: Micros) {
+        if self.waits.is_empty() {
+            return;
+        }
+        let waits = std::mem::take(&mut self.waits);
+        let (done, open): (Vec<Wait>, Vec<Wait>) =
+            waits.into_iter().partition(|wait| self.is_settled(wait.port));
+        self.waits = open;
+        for wait in done {
+            self.lab_reply(time, Some((wait.host, wait.call)), Ok(String::new()));
+        }
+    }
+
+    /// Whether whoever listens for clients at that port, or every running member, is healthy.
+    pub fn is_settled(&self, port: Option<u16>) -> bool {
+        match port {
+            Some(port) => (0..)
+                .zip(&self.members)
+                .any(|(at, slot)| slot.client_port() == port && self.is_healthy(at)),
+            None => {
+                let running = |at: &u16| self.members[usize::from(*at)].process == Process::Running;
+                let mut all = (0..self.members.len() as u16).filter(running).peekable();
+                all.peek().is_some() && all.all(|at| self.is_healthy(at))
+            }
+        }
+    }
+
+    pub(crate) fn lab_reply(
+        &mut self,
+        time: Micros,
+        origin: Option<(u16, u64)>,
+        result: Result<String, String>,
+    ) {
+        let Some((host, call)) = origin else { return };
+        let at = time + self.options.network.latency_us;
+        let reply = HostInput::LabReply { call, result };
+        self.queue.push(at, Some(ActorId::Host(host)), Event::Host(reply));
+    }
+
+    fn member_act(&mut self, time: Micros, actor: u16, kind: Kind) -> Result<(), String> {
+        let slot = &self.members[usize::from(actor)];
+        let name = slot.name.clone();
+        let process = slot.process;
+        match (kind, process) {
+            (Kind::Start, _) if slot.disk_is_lost => return Err(format!("{name} has no disk")),
+            (Kind::Start, Process::Stopped | Process::Crashed) if self.has_network() => {
+                let machine = &self.hosts[usize::from(slot.machine)].name;
+                return Err(format!(
+                    "{name} is a program of {machine}: start it there, as by 'ssh {machine} systemctl start etcd'"
+                ));
+            }
+            (Kind::Start, Process::Stopped | Process::Crashed) => {
+                self.check_ports(actor)?;
+                self.ask_peers(time, actor)?;
+                self.start(time, actor);
+            }
+            (Kind::Start, _) => return Err(format!("{name} is running already")),
+            (Kind::Wipe, Process::Stopped | Process::Crashed) => {
+                self.members[usize::from(actor)].disk.wipe();
+                self.log.act(time, &name, "its data directory was deleted");
+            }
+            (Kind::Wipe, _) => return Err(format!("{name} is running: stop or kill it first")),
+            (_, Process::Stopped | Process::Crashed) => {
+                return Err(format!("{name} is not running"));
+            }
+            (Kind::Kill, _) => self.end(time, actor, MemberEnd::Killed),
+            (Kind::Pause, Process::Running) => {
+                self.members[usize::from(actor)].process = Process::Paused;
+                self.log.act(time, &name, "paused (SIGSTOP)");
+                self.tell_paused(time, actor, true);
+            }
+            (Kind::Pause, _) => return Err(format!("{name} is paused already")),
+            (Kind::Resume, Process::Paused) => self.resume(time, actor),
+            (Kind::Resume, _) => return Err(format!("{name} is not paused")),
+            (Kind::Stop, _) => self.signal(time, actor, Input::Stop, "told to stop (SIGTERM)"),
+            (Kind::Trap, _) => self.signal(time, actor, Input::Trap, "told to trap"),
+        }
+        Ok(())
+    }
+
+    /// Nobody may listen where a member starts.
+    fn check_ports(&self, actor: u16) -> Result<(), String> {
+        let slot = &self.members[usize::from(actor)];
+        for socket in slot.listens.peers.iter().chain(&slot.listens.clients) {
+            if self.is_taken(slot.machine, *socket) {
+                let port = socket.port;
+                return Err(format!("listen tcp 127.0.0.1:{port}: bind: address already in use"));
+            }
+        }
+        Ok(())
+    }
+
+    /// Starts a process over what is on its disk. Its clock ticks in step with all others.
+    pub(crate) fn start(&mut self, time: Micros, actor: u16) {
+        let latency_us = self.options.network.latency_us;
+        let slot = &mut self.members[usize::from(actor)];
+        slot.incarnation += 1;
+        slot.disk.forget_failure();
+        if slot.disk.take_by_hand() {
+            self.checkers.changed_by_hand(actor);
+            // Whose files these are, that is who starts.
+            if let Some(id) = member::id_on_disk(&slot.disk.contents()) {
+                slot.id = id;
+            }
+        }
+        slot.over_rot = slot.disk.is_rotten();
+        slot.process = Process::Running;
+        slot.reason.clear();
+        slot.backlog.clear();
+        slot.facts = Default::default();
+        slot.strangers.clear();
+        slot.is_ready = false;
+        let incarnation = slot.incarnation;
+        let config = Box::new(slot.config.clone());
+        let input = Input::Start { config, disk: slot.disk.contents() };
+        let name = slot.name.clone();
+        let target = Some(ActorId::Member(actor));
+        let at = time + latency_us;
+        self.queue.push(at, target, Event::Member { incarnation, from: None, input });
+        let first_tick = (at / TICK_US + 1) * TICK_US;
+        self.queue.push(first_tick, target, Event::Tick { incarnation });
+        self.log.act(time, &name, "started");
+        self.notice(Notice::Started { actor });
+    }
+
+    pub(crate) fn signal(&mut self, time: Micros, actor: u16, input: Input, text: &str) {
+        let slot = &self.members[usize::from(actor)];
+        let event = Event::Member { incarnation: slot.incarnation, from: None, input };
+        let name = slot.name.clone();
+        let at = time + self.options.network.latency_us;
+        self.queue.push(at, Some(ActorId::Member(actor)), event);
+        self.log.act(time, &name, text);
+    }
+
+    /// What is replaced is the program: the data directory stays.
+    fn upgrade(&mut self, time: Micros, member: &str, release: &str) -> Result<(), String> {
+        let actor = usize::from(self.member_named(member)?);
+        let profile = Profile::parse(release)
+            .ok_or_else(|| format!("no release '{release}'; there are {}", Profile::names()))?;
+        if self.members[actor].process.is_alive() {
+            return Err(format!("{member} is running: stop it first"));
+        }
+        if self.has_network() {
+            return Err(format!("{member} runs what its machine has: install a release there"));
+        }
+        let slot = &mut self.members[actor];
+        (slot.config.profile, slot.config.release) = (profile, None);
+        self.log.act(time, member, &format!("etcd {release} takes the place of its program"));
+        Ok(())
+    }
+
+    /// What waited in its buffers is read now.
+    fn resume(&mut self, time: Micros, actor: u16) {
+        let at = time + self.options.network.latency_us;
+        let slot = &mut self.members[usize::from(actor)];
+        slot.process = Process::Running;
+        let incarnation = slot.incarnation;
+        let name = slot.name.clone();
+        for input in std::mem::take(&mut slot.backlog) {
+            let event = Event::Member { incarnation, from: None, input };
+            self.queue.push(at, Some(ActorId::Member(actor)), event);
+        }
+        self.log.act(time, &name, "resumed (SIGCONT)");
+        self.tell_paused(time, actor, false);
+    }
+
+    /// A process is gone: unsynced bytes with it, its connections break.
+    pub(crate) fn end(&mut self, time: Micros, actor: u16, end: MemberEnd) {
+        let slot = &mut self.members[usize::from(actor)];
+        if !slot.process.is_alive() {
+            return;
+        }
+        let failed = matches!(end, MemberEnd::Failed { .. });
+        slot.process = if failed { Process::Crashed } else { Process::Stopped };
+        slot.incarnation += 1;
+        slot.reason = end.reason().to_string();
+        slot.backlog.clear();
+        slot.crashes += 1;
+        if matches!(end, MemberEnd::Stopped { .. }) {
+            slot.disk.finish();
+        } else {
+            self.crash_disk(actor);
+        }
+        let slot = &mut self.members[usize::from(actor)];
+        if let Some(files) = slot.next_files.take() {
+            slot.disk.replace(&files);
+        }
+        if let Some(Planted::LyingDisk { bytes }) = self.options.planted {
+            slot.disk.lose_durable_bytes(bytes);
+        }
+        let (name, id) = (slot.name.clone(), slot.id);
+        // That a member ends over a bad disk is what it should do.
+        let bad_disk = slot.over_rot || slot.disk.is_full();
+        self.disk_tally.refused += u64::from(failed && slot.over_rot);
+        self.checkers.ended(time, actor);
+        if failed && !bad_disk {
+            self.checkers.crashed(time, actor, end.reason());
+        }
+        self.log.fault(time, &name, end.reason());
+        self.break_connections(time, actor, id);
+        self.tell_owner(time, actor, end);
+        self.notice(Notice::Ended { actor });
+    }
+
+    fn break_connections(&mut self, time: Micros, actor: u16, id: u64) {
+        let at = time + self.options.network.latency_us;
+        let gone = ActorId::Member(actor);
+        for (peer, slot) in self.members.iter().enumerate() {
+            let target = ActorId::Member(peer as u16);
+            if target == gone || self.network.is_cut(gone, target) {
+                continue;
+            }
+            let input = Input::PeerLost { peer: id };
+            let incarnation = slot.incarnation;
+            let event = Event::Member { incarnation, from: Some(gone), input };
+            self.queue.push(at, Some(target), event);
+        }
+        self.break_calls_to(time, gone);
+    }
+
+    /// Whoever called it hears that the connection is lost.
+    pub(crate) fn break_calls_to(&mut self, time: Micros, gone: ActorId) {
+        let at = time + self.options.network.latency_us;
+        let broken: Vec<_> = self.calls.extract_if(.., |_, open| open.to == gone).collect();
+        for (_, open) in broken {
+            self.host_calls.remove(&(open.host, open.host_call));
+            let host = ActorId::Host(open.host);
+            let arrives_us = (!self.network.is_cut(gone, host)).then_some(at);
+            let lost = HostInput::ConnectionLost { call: open.host_call };
+            self.on_its_way(gone, host, arrives_us, Event::Host(lost));
+        }
+    }
+
+    fn cut(&mut self, time: Micros, groups: &[Vec<String>]) -> Result<(), String> {
+        let sides: Vec<Vec<ActorId>> =
+            groups.iter().map(|group| self.actors_named(group)).collect::<Result<_, _>>()?;
+        let all: Vec<ActorId> = sides.iter().flatten().copied().collect();
+        if (1..all.len()).any(|at| all[..at].contains(&all[at])) {
+            return Err("a member stands on two sides of the cut".into());
+        }
+        for (at, side) in sides.iter().enumerate() {
+            for other in sides.iter().skip(at + 1) {
+                self.set_cut(side, other);
+                self.set_cut(other, side);
+            }
+        }
+        let text: Vec<String> = groups.iter().map(|group| group.join(",")).collect();
+        self.log.act(time, "lab", &format!("cut {}", text.join(" | ")));
+        Ok(())
+    }
+
+    fn cut_one_way(&mut self, time: Micros, from: &[String], to: &[String]) -> Result<(), String> {
+        let (sources, targets) = (self.actors_named(from)?, self.actors_named(to)?);
+        if sources.iter().any(|source| targets.contains(source)) {
+            return Err("a member stands on two sides of the cut".into());
+        }
+        self.set_cut(&sources, &targets);
+        self.log.act(time, "lab", &format!("cut {} > {}", from.join(","), to.join(",")));
+        Ok(())
+    }
+
+    /// Whom names mean to the network: members or, where machines have addresses of their own, all that runs
+    /// on a machine. A member's name means its machine there.
+    fn actors_named(&self, names: &[String]) -> Result<Vec<ActorId>, String> {
+        let mut found = Vec::new();
+        for name in names {
+            if !self.has_network() {
+                found.push(ActorId::Member(self.member_named(name)?));
+                continue;
+            }
+            let host = self.hosts.iter().position(|host| host.name == *name).map(|at| at as u16);
+            let machine = match host {
+                Some(host) => host,
+                None => self.members[usize::from(self.member_named(name)?)].machine,
+            };
+            found.push(ActorId::Host(machine));
+            let there = (0..).zip(&self.members).filter(|(_, slot)| slot.machine == machine);
+            found.extend(there.map(|(at, _)| ActorId::Member(at)));
+        }
+        Ok(found)
+    }
+
+    fn set_cut(&mut self, from: &[ActorId], to: &[ActorId]) {
+        for source in from {
+            for target in to {
+                self.network.set_cut(*source, *target, true);
+            }
+        }
+    }
+
+    /// What a member's trace means for the picture and the event log.
+    pub(crate) fn traced(&mut self, time: Micros, actor: u16, trace: &Trace) {
+        let id_name = |id: u64| {
+            let slot = self.members.iter().find(|slot| slot.id == id);
+            slot.map(|slot| slot.name.clone()).unwrap_or_default()
+        };
+        match *trace {
+            Trace::Role { role, term, leader } => {
+                let text = role_text(role, term, &id_name(leader));
+                let slot = &mut self.members[usize::from(actor)];
+                slot.facts = crate::slot::Facts { role, term, leader, ..slot.facts };
+                self.log.role(time, &slot.name, &text);
+                let id = slot.id;
+                self.tell_news(time, actor, MemberNews::Role { id, role, term });
+            }
+            Trace::Voted { term, vote } => {
+                let text = format!("votes for {} in term {term}", id_name(vote));
+                let name = self.members[usize::from(actor)].name.clone();
+                self.log.role(time, &name, &text);
+                // A candidate's own vote goes nowhere.
+                if vote != self.members[usize::from(actor)].id {
+                    self.crash_after_vote(time, actor);
+                }
+            }
+            Trace::Started { term, commit, cluster_id, first_index, ref log, .. } => {
+                let slot = &mut self.members[usize::from(actor)];
+                slot.cluster_id = cluster_id;
+                slot.facts.term = term;
+                slot.facts.last_index = (first_index + log.len() as u64).saturating_sub(1);
+                slot.facts.commit = commit;
+            }
+            Trace::Committed { index } => self.members[usize::from(actor)].facts.commit = index,
+            Trace::Applied { index, revision } => {
+                let slot = &mut self.members[usize::from(actor)];
+                slot.facts.applied = index;
+                let name = slot.name.clone();
+                self.log.applied(time, &name, index, revision);
+            }
+            Trace::Installed { index, revision } => {
+                let slot = &mut self.members[usize::from(actor)];
+                slot.facts.applied = index;
+                let text = format!("takes a snapshot in: index {index}, revision {revision}");
+                self.log.role(time, &slot.name, &text);
+            }
+            Trace::Membership { cluster_id, ref members, ref version } => {
+                let slot = &mut self.members[usize::from(actor)];
+                slot.cluster_id = cluster_id;
+                slot.membership.clone_from(members);
+                slot.cluster_version.clone_from(version);
+            }
+            Trace::Appended { first_index, ref log } => {
+                let last_index = (first_index + log.len() as u64).saturating_sub(1);
+                self.members[usize::from(actor)].facts.last_index = last_index;
+            }
+            Trace::Snapshot { index, .. } => {
+                self.members[usize::from(actor)].facts.last_index = index;
+            }
+            Trace::State { .. } | Trace::Entries { .. } => {}
+        }
+        self.tell_ready(time, actor);
+        self.answer_waits(time);
+    }
+}

@@ -1,0 +1,81 @@
+//! Where somebody listens, and whom `host:port` means to a machine.
+//!
+//! Every machine has its own loopback. A name is the machine's own business: what comes here are numbers,
+//! and `localhost`.
+
+use core::net::Ipv4Addr;
+
+use actor::{Socket, authority};
+
+use crate::World;
+use crate::slot::MemberSlot;
+
+impl World {
+    /// Adds a host that is a machine of its own in the network, whose programs are called at these ports.
+    pub fn add_machine(&mut self, name: &str, address: Ipv4Addr, ports: &[u16]) -> u16 {
+        let at = self.add_host(name);
+        let host = &mut self.hosts[usize::from(at)];
+        (host.machine, host.address) = (at, Some(address));
+        self.serve(at, ports);
+        at
+    }
+
+    /// From here on programs of that host are called at these ports.
+    pub fn serve(&mut self, host: u16, ports: &[u16]) {
+        self.checkers.add_people(host);
+        self.hosts[usize::from(host)].ports = ports.to_vec();
+    }
+
+    /// Where its programs and its running members listen, by port.
+    pub fn listening(&self, machine: u16) -> Vec<String> {
+        let own = self.hosts[usize::from(machine)].listens();
+        let runs = |slot: &&MemberSlot| slot.machine == machine && slot.process.is_alive();
+        let members = self.members.iter().filter(runs).flat_map(|slot| slot.listens.all().copied());
+        let mut all: Vec<Socket> = own.chain(members).collect();
+        member::order::sort_by(&mut all, |one, other| one < other);
+        all.dedup();
+        all.iter().map(|socket| format!("{}:{}", socket.ip, socket.port)).collect()
+    }
+
+    /// The machine that a program on `from` reaches at an address, by the position of its host.
+    pub(crate) fn reach(&self, from: u16, address: &str) -> Option<(u16, Socket)> {
+        let called = Socket::parse(address)?;
+        if called.ip.is_loopback() || called.ip.is_unspecified() {
+            return Some((from, Socket { ip: Ipv4Addr::LOCALHOST, ..called }));
+        }
+        let at = self.hosts.iter().position(|host| host.address == Some(called.ip))?;
+        Some((at as u16, called))
+    }
+
+    /// Machines have addresses of their own; else all members share one loopback.
+    pub(crate) fn has_network(&self) -> bool {
+        self.hosts.first().is_some_and(|host| host.address.is_some())
+    }
+
+    /// The running member that another reaches at a peer URL, by the names that its machine knew when it
+    /// started.
+    pub(crate) fn peer_at(&self, from: &MemberSlot, url: &str) -> Option<u16> {
+        let (name, port) = authority(url).rsplit_once(':')?;
+        let number = from.names.get(name).map_or(name, String::as_str);
+        let (machine, socket) = self.reach(from.machine, &format!("{number}:{port}"))?;
+        let hears = |slot: &MemberSlot| {
+            slot.machine == machine
+                && slot.process.is_alive()
+                && slot.listens.peers.iter().any(|own| own.hears(socket))
+        };
+        self.members.iter().position(hears).map(|at| at as u16)
+    }
+
+    /// Whether somebody listens there: a program of that machine, or a member that runs.
+    pub(crate) fn is_taken(&self, machine: u16, socket: Socket) -> bool {
+        let host = self.hosts.get(usize::from(machine));
+        host.is_some_and(|host| host.listens().any(|own| own.collides(socket)))
+            || self.members.iter().any(|slot| slot.occupies(machine, socket))
+    }
+
+    /// Whether a program on that machine can listen there.
+    pub(crate) fn has_address(&self, machine: u16, ip: Ipv4Addr) -> bool {
+        let own = self.hosts.get(usize::from(machine)).and_then(|host| host.address);
+        ip.is_loopback() || ip.is_unspecified() || own == Some(ip)
+    }
+}

@@ -1,0 +1,189 @@
+//! Data directories as folders of a host: read and changed by its programs, used by its members.
+//!
+//! A directory belongs to the member that was started on it last, and keeps what is in it when that
+//! member moves on to another. Left out: two members on one directory.
+
+use member::{DiskFile, Input};
+
+use crate::disk::Disk;
+use crate::queue::Event;
+use crate::slot::Process;
+use crate::{ActorId, DataDir, HostInput, Micros, World};
+
+/// A folder, with the machine that it lies on.
+pub(crate) type Folder = (u16, String);
+
+/// The log's folder in a data directory.
+const WAL: &str = "member/wal/";
+
+fn with_prefix(files: Vec<DiskFile>) -> Vec<DiskFile> {
+    let file = |file: DiskFile| DiskFile { path: format!("{WAL}{}", file.path), ..file };
+    files.into_iter().map(file).collect()
+}
+
+/// The files of the log, as they are called in its folder.
+fn without_prefix(files: Vec<DiskFile>) -> Vec<DiskFile> {
+    let file = |file: DiskFile| {
+        let path = file.path.strip_prefix(WAL)?.to_string();
+        Some(DiskFile { path, ..file })
+    };
+    files.into_iter().filter_map(file).collect()
+}
+
+impl World {
+    /// Where a member's data directory lies on its host.
+    pub fn set_data_dir(&mut self, actor: u16, path: &str) {
+        self.members[usize::from(actor)].data_dir = path.to_string();
+    }
+
+    /// A command names these. Members that run there commit first, so that their databases are as new as a real
+    /// one's would be.
+    pub(crate) fn read_data_dirs(
+        &mut self,
+        time: Micros,
+        host: u16,
+        call: u64,
+        paths: Vec<String>,
+    ) {
+        let machine = self.hosts[usize::from(host)].machine;
+        let at = time + self.options.network.latency_us;
+        let mut commits = false;
+        for (actor, slot) in self.members.iter().enumerate() {
+            let is_shown = paths.iter().any(|path| slot.uses(&(machine, path.clone())));
+            // Nobody fills a disk by looking at it.
+            if is_shown && slot.process == Process::Running && slot.disk.has_room() {
+                let (incarnation, input) = (slot.incarnation, Input::Commit);
+                let event = Event::Member { incarnation, from: None, input };
+                self.queue.push(at, Some(ActorId::Member(actor as u16)), event);
+                commits = true;
+            }
+        }
+        match commits {
+            true => self.queue.push(at + 1, None, Event::Read { host, call, paths }),
+            false => self.tell_data_dirs(time, host, call, paths),
+        }
+    }
+
+    /// What lies in each of them.
+    pub(crate) fn tell_data_dirs(
+        &mut self,
+        time: Micros,
+        host: u16,
+        call: u64,
+        paths: Vec<String>,
+    ) {
+        let machine = self.hosts[usize::from(host)].machine;
+        self.members.iter_mut().for_each(|slot| slot.disk.settle());
+        let read = |path: String| {
+            let (dir, is_log) = self.lies_in((machine, path.clone()));
+            let mut files = self.data_dir(&dir).map(Disk::seen).unwrap_or_default();
+            if is_log {
+                files = without_prefix(files);
+            } else if self.wal_dirs.contains_key(&dir) {
+                files.retain(|file| !file.path.starts_with(WAL));
+            }
+            let in_use = self.members.iter().any(|slot| slot.uses(&dir) && slot.process.is_alive());
+            DataDir { path, files, in_use }
+        };
+        let input = HostInput::DataDirs { call, dirs: paths.into_iter().map(read).collect() };
+        let at = time + self.options.network.latency_us;
+        self.queue.push(at, Some(ActorId::Host(host)), Event::Host(input));
+    }
+
+    pub(crate) fn data_dir(&self, dir: &Folder) -> Option<&Disk> {
+        let used = self.members.iter().find(|slot| slot.uses(dir)).map(|slot| &slot.disk);
+        used.or_else(|| self.data_dirs.get(dir))
+    }
+
+    /// Which data directory a folder is, or has the log of.
+    fn lies_in(&self, folder: Folder) -> (Folder, bool) {
+        let has_log =
+            |(dir, wal_dir): &(&Folder, &String)| (dir.0, *wal_dir) == (folder.0, &folder.1);
+        match self.wal_dirs.iter().find(has_log) {
+            Some((dir, _)) => (dir.clone(), true),
+            None => (folder, false),
+        }
+    }
+
+    pub(crate) fn write_data_dir(&mut self, host: u16, written: DataDir) {
+        let machine = self.hosts[usize::from(host)].machine;
+        let (dir, is_log) = self.lies_in((machine, written.path));
+        let mut files = written.files;
+        if is_log || self.wal_dirs.contains_key(&dir) {
+            let mut kept = self.data_dir(&dir).map(Disk::seen).unwrap_or_default();
+            kept.retain(|file| file.path.starts_with(WAL) != is_log);
+            kept.extend(if is_log { with_prefix(files) } else { files });
+            member::order::sort_by(&mut kept, |one, other| one.path < other.path);
+            files = kept;
+        }
+        match self.members.iter_mut().find(|slot| slot.uses(&dir)) {
+            Some(slot) if slot.process.is_alive() => slot.next_files = Some(files),
+            Some(slot) => slot.disk.replace(&files),
+            None => {
+                let mut disk = Disk::default();
+                disk.replace(&files);
+                self.data_dirs.insert(dir, disk);
+            }
+        }
+    }
+
+    /// From now on the log of a member's data directory lies in another folder, or in it again. What is in
+    /// each stays there.
+    pub(crate) fn use_wal_dir(&mut self, actor: u16, wal_dir: Option<&str>) {
+        let slot = &mut self.members[usize::from(actor)];
+        let dir = (slot.machine, slot.data_dir.clone());
+        if self.wal_dirs.get(&dir).map(String::as_str) == wal_dir {
+            return;
+        }
+        let mut files = slot.disk.seen();
+        let log: Vec<DiskFile> = files.extract_if(.., |file| file.path.starts_with(WAL)).collect();
+        match self.wal_dirs.remove(&dir) {
+            Some(left) => {
+                let mut disk = Disk::default();
+                disk.replace(&without_prefix(log));
+                self.data_dirs.insert((dir.0, left), disk);
+            }
+            // It would lie there and nobody would look at it.
+            None => drop(log),
+        }
+        if let Some(wal_dir) = wal_dir {
+            let there = self
+                .data_dirs
+                .remove(&(dir.0, wal_dir.to_string()))
+                .map(|disk| disk.seen())
+                .unwrap_or_default();
+            files.extend(with_prefix(there));
+            self.wal_dirs.insert(dir, wal_dir.to_string());
+        }
+        self.members[usize::from(actor)].disk.replace(&files);
+    }
+
+    /// A data directory keeps what is in it when its member moves on to another, or to another machine.
+    pub(crate) fn use_data_dir(&mut self, actor: u16, dir: Folder) {
+        let slot = &mut self.members[usize::from(actor)];
+        if slot.uses(&dir) {
+            return;
+        }
+        // Whatever lies there, this member did not leave it.
+        let is_other = !slot.data_dir.is_empty();
+        let old_path = std::mem::replace(&mut slot.data_dir, dir.1.clone());
+        let old_dir = (std::mem::replace(&mut slot.machine, dir.0), old_path);
+        let old_disk = std::mem::take(&mut slot.disk);
+        let left = self.members.iter_mut().enumerate().find(|(at, slot)| {
+            *at != usize::from(actor) && slot.uses(&dir) && !slot.process.is_alive()
+        });
+        let left_there = match left {
+            Some((_, slot)) => {
+                slot.data_dir.clear();
+                Some(std::mem::take(&mut slot.disk))
+            }
+            None => self.data_dirs.remove(&dir),
+        };
+        let disk = &mut self.members[usize::from(actor)].disk;
+        *disk = left_there.unwrap_or_default();
+        disk.set_by_hand();
+        if is_other {
+            self.data_dirs.insert(old_dir, old_disk);
+        }
+    }
+}

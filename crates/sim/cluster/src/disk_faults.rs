@@ -1,0 +1,239 @@
+//! What is wrong with disks: slow, full and rotten ones (`lab disk`), and how far a crash lets them get, also
+//! one between the writes of a process's start.
+//!
+//! The pace of a slow disk is a pure function of (seed, member, number of the operation), as the fate of
+//! a message is. Rot is one bit at rest, also under a running member; it can be healed until other bytes
+//! are written in its place.
+
+use frame::{Action, DiskFault, Kind};
+use member::chance::{Purpose, draw_range};
+use member::{DiskOp, Input, Output, PlantedBug};
+
+use crate::MemberEnd;
+use crate::disk::{Crash, Tear};
+use crate::queue::Event;
+use crate::slot::MemberSlot;
+use crate::tamper::Planted;
+use crate::{ActorId, Micros, World};
+
+const FULL_DISK_NOT_NOTICED: Planted = Planted::Member(PlantedBug::FullDiskNotNoticed);
+
+/// How often disks did what they should not.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct DiskTally {
+    /// Processes that died with operations under way, some of which were done.
+    pub crashes_between_ops: u64,
+    /// Those after which unsynced bytes were on the platter, whole or in part.
+    pub torn_tails: u64,
+    /// Writes for which there was no room.
+    pub full: u64,
+    /// Bits that rotted.
+    pub rotten: u64,
+    /// Starts that were refused because of rot.
+    pub refused: u64,
+    /// Starts over rot in what no start reads.
+    pub harmless: u64,
+    /// Disks that were lost whole.
+    pub lost: u64,
+    /// Processes that died among the writes of their start.
+    pub crashes_at_start: u64,
+}
+
+impl DiskTally {
+    pub fn add(&mut self, other: &DiskTally) {
+        self.crashes_between_ops += other.crashes_between_ops;
+        self.torn_tails += other.torn_tails;
+        self.full += other.full;
+        self.rotten += other.rotten;
+        self.refused += other.refused;
+        self.harmless += other.harmless;
+        self.lost += other.lost;
+        self.crashes_at_start += other.crashes_at_start;
+    }
+}
+
+impl World {
+    pub fn disk_tally(&self) -> DiskTally {
+        self.disk_tally
+    }
+
+    pub(crate) fn disk_fault(
+        &mut self,
+        time: Micros,
+        actor: u16,
+        fault: DiskFault,
+    ) -> Result<(), String> {
+        let seed = self.options.seed;
+        let lookahead_us = self.lookahead_us();
+        let slot = &mut self.members[usize::from(actor)];
+        let text = match fault {
+            DiskFault::Slow { latency_ms } => {
+                slot.disk_latency_us = Some((u64::from(latency_ms) * 1000).max(lookahead_us));
+                format!("its disk takes up to {latency_ms} ms for each operation")
+            }
+            DiskFault::Full { room_bytes } => {
+                slot.disk.set_room(Some(room_bytes));
+                format!("its disk has room for {room_bytes} more bytes")
+            }
+            DiskFault::Rot { .. } if slot.disk.durable_bits() == 0 => {
+                return Err(format!("{}'s data directory is empty", slot.name));
+            }
+            // What a running process has read it has read: it shows at the next start.
+            DiskFault::Rot { bit } => {
+                let bits = slot.disk.durable_bits();
+                let drawn = || {
+                    let number = self.disk_tally.rotten;
+                    draw_range(seed, Purpose::DiskRot, u64::from(actor), number, 0, bits)
+                };
+                let bit = bit.unwrap_or_else(drawn);
+                let path = slot.disk.rot(bit).ok_or("there is no such bit on its disk")?;
+                self.disk_tally.rotten += 1;
+                format!("bit {bit} of its disk is another now, in {path}")
+            }
+            DiskFault::Heal => {
+                slot.disk_latency_us = None;
+                slot.disk.set_room(None);
+                slot.disk.heal_rot();
+                "its disk is well again".into()
+            }
+        };
+        let name = slot.name.clone();
+        self.log.act(time, &name, &text);
+        Ok(())
+    }
+
+    /// A member's operations go to its disk; it hears when they are done, or that they failed.
+    pub(crate) fn disk(&mut self, time: Micros, actor: u16, op: u64, ops: Vec<DiskOp>) {
+        let slot = &mut self.members[usize::from(actor)];
+        let incarnation = slot.incarnation;
+        let was_full = slot.disk.is_full();
+        let input = match slot.disk.issue(op, ops) {
+            Ok(()) if op == 0 => return,
+            Ok(()) => Input::DiskDone { op },
+            Err(_) if self.options.planted == Some(FULL_DISK_NOT_NOTICED) => Input::DiskDone { op },
+            Err(reason) => {
+                self.disk_tally.full += u64::from(!was_full);
+                Input::DiskFailed { reason }
+            }
+        };
+        slot.disk_ops += 1;
+        let own = self.options.disk_latency_us;
+        let slowest = slot.disk_latency_us.filter(|slowest| *slowest > own);
+        let latency_us = slowest.map_or(own, |slowest| {
+            let (who, number) = (u64::from(actor), slot.disk_ops);
+            draw_range(self.options.seed, Purpose::DiskLatency, who, number, own, slowest + 1)
+        });
+        // First in, first out.
+        slot.disk_free_us = slot.disk_free_us.max(time + latency_us);
+        let event = Event::Member { incarnation, from: None, input };
+        self.queue.push(slot.disk_free_us, Some(ActorId::Member(actor)), event);
+    }
+
+    /// A disk is gone whole and for good, and with it the process that ran on it. Nobody starts there
+    /// again: whoever forgot its votes must not come back as who it was.
+    pub fn lose_disk(&mut self, actor: u16) {
+        let time = self.now();
+        self.end(time, actor, MemberEnd::Killed);
+        let slot = &mut self.members[usize::from(actor)];
+        slot.disk.wipe();
+        slot.disk_is_lost = true;
+        let name = slot.name.clone();
+        self.log.act(time, &name, "its disk is lost");
+        self.disk_tally.lost += 1;
+    }
+
+    /// From here on nobody dies of itself.
+    pub fn end_crashes(&mut self) {
+        self.options.crash_after_vote_percent = 0;
+        self.options.crash_at_start_percent = 0;
+    }
+
+    /// What follows a start. Between its first writes the process may die, before it has said a word to
+    /// anybody; then what else it did is void. Tells whether it lives.
+    pub(crate) fn outlives_start(&mut self, time: Micros, actor: u16, outputs: &[Output]) -> bool {
+        let percent = u64::from(self.options.crash_at_start_percent);
+        let first = outputs.iter().find_map(|output| match output {
+            Output::Disk { op: 0, ops } => Some(ops),
+            _ => None,
+        });
+        let Some(ops) = first.filter(|_| percent > 0) else { return true };
+        let slot = &mut self.members[usize::from(actor)];
+        let draw = |what: u64, high: u64| {
+            let number = u64::from(slot.incarnation) * 2 + what;
+            draw_range(self.options.seed, Purpose::StartCrash, u64::from(actor), number, 0, high)
+        };
+        let back_us = time + 1 + draw(1, 1_000_000);
+        if draw(0, 100) >= percent {
+            return true;
+        }
+        // Whether there is room for all of it does not matter any more.
+        let _ = slot.disk.issue(0, ops.clone());
+        self.disk_tally.crashes_at_start += 1;
+        let (member, is_run) = (slot.name.clone(), slot.owner.is_some());
+        self.end(time, actor, MemberEnd::Killed);
+        // Whoever is run by a program is started by that again.
+        if !is_run {
+            let action = Action::Member { kind: Kind::Start, member };
+            self.queue.push(back_us, None, Event::Act { action, origin: None });
+        }
+        false
+    }
+
+    /// The moment at which a vote may be on its way and not on the disk is the one to die in.
+    pub(crate) fn crash_after_vote(&mut self, time: Micros, actor: u16) {
+        let percent = u64::from(self.options.crash_after_vote_percent);
+        if percent == 0 {
+            return;
+        }
+        self.votes += 1;
+        let draw = |what: u64, high: u64| {
+            let number = self.votes * 4 + what;
+            draw_range(self.options.seed, Purpose::VoteCrash, u64::from(actor), number, 0, high)
+        };
+        if draw(0, 100) >= percent {
+            return;
+        }
+        let slot = &self.members[usize::from(actor)];
+        let (member, is_run) = (slot.name.clone(), slot.owner.is_some());
+        // Mostly while the vote is still being written.
+        let writing_us = self.options.disk_latency_us - self.lookahead_us();
+        let dies_us = time + self.lookahead_us() + draw(1, writing_us + 500);
+        // Back before a rival's request has come, or after the election.
+        let away_us = if draw(2, 4) == 0 { draw(3, 300_000) } else { draw(3, 3_000) };
+        let back_us = dies_us + 1 + away_us;
+        let deeds = [(dies_us, Kind::Kill), (back_us, Kind::Start)];
+        for (at, kind) in deeds.into_iter().take(if is_run { 1 } else { 2 }) {
+            let action = Action::Member { kind, member: member.clone() };
+            self.queue.push(at, None, Event::Act { action, origin: None });
+        }
+    }
+
+    /// A process died: its disk keeps what it must, and by chance more.
+    pub(crate) fn crash_disk(&mut self, actor: u16) {
+        let seed = self.options.seed;
+        let slot = &mut self.members[usize::from(actor)];
+        slot.disk.catch_up();
+        let mut crash = Crash::default();
+        if self.options.crash_keeps_torn_tail {
+            crash = draw_crash(seed, u64::from(actor), slot);
+            let between = (1..slot.disk.pending_ops()).contains(&crash.done_ops);
+            self.disk_tally.crashes_between_ops += u64::from(between);
+        }
+        let torn = slot.disk.crash(&crash);
+        self.disk_tally.torn_tails += u64::from(torn);
+    }
+}
+
+/// How far the disk got before the process died, and what of the unsynced bytes reached the platter.
+fn draw_crash(seed: u64, who: u64, slot: &MemberSlot) -> Crash {
+    let draw = |what: u64, high: u64| {
+        draw_range(seed, Purpose::CrashTear, who, slot.crashes * 4 + what, 0, high)
+    };
+    let done_ops = draw(0, slot.disk.pending_ops() as u64 + 1) as usize;
+    let tear = match draw(1, 3) {
+        0 => Tear::AllLost,
+        1 => Tear::Prefix(draw(2, slot.disk.unsynced_bytes() + 1) as usize),
+        _ => Tear::Sectors(draw(3, u64::MAX)),
+    };
+    Crash { done_ops, tear }
+}

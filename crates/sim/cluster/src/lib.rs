@@ -1,0 +1,48 @@
+//! The world around the members: virtual time, network, disks, faults, hosts' actor contract,
+//! the deterministic executor, and the checkers.
+
+mod acts;
+mod address;
+mod checkers;
+mod data_dirs;
+mod disk;
+mod disk_faults;
+mod events;
+mod flights;
+mod in_process;
+mod joins;
+mod machines;
+mod messages;
+mod network;
+mod parts;
+mod peer_tls;
+mod queue;
+mod situation;
+mod slot;
+mod sockets;
+mod starts;
+mod tamper;
+mod trace;
+mod view;
+mod world;
+
+pub use actor::{
+    Actor, Answer, Ask, Console, ConsoleTurn, DataDir, Flaws, HostInput, HostOptions, HostOutput,
+    MemberEnd, MemberNews, MemberStart, OpenSocket, PeerTls, Prompt, Question, Socket, SocketOwner,
+    Stranger, UnfitVersion,
+};
+pub use checkers::{Judged, Tally};
+pub use disk_faults::DiskTally;
+pub use executor;
+pub use frame::Micros;
+pub use in_process::{run_host, run_member};
+pub use network::{LATENCY_US_MIN, NetworkOptions};
+pub use parts::{give_parts, take_parts};
+pub use queue::ActorId;
+pub use slot::{Facts, Process};
+pub use tamper::Planted;
+pub use trace::{ActorTrace, TurnDone};
+pub use view::usual_client_port;
+pub use world::{
+    Batch, HostAnswer, HostTurn, MemberAnswer, Notice, Turn, Window, World, WorldOptions,
+};

@@ -1,0 +1,88 @@
+//! What happens to whole machines: their clocks are moved, and they are lost with all that is on them.
+
+use member::Input;
+
+use crate::MemberEnd;
+use crate::checkers::Sight;
+use crate::queue::Event;
+use crate::{ActorId, HostInput, Micros, World};
+
+impl World {
+    /// The machine with that name.
+    fn machine_named(&self, name: &str) -> Result<u16, String> {
+        let found = self.hosts.iter().position(|host| host.name == name);
+        found.map(|at| at as u16).ok_or_else(|| {
+            let names: Vec<&str> = self.hosts.iter().map(|host| host.name.as_str()).collect();
+            format!("no machine named '{name}'; there are {}", names.join(", "))
+        })
+    }
+
+    pub(crate) fn move_clock(
+        &mut self,
+        time: Micros,
+        machine: &str,
+        by_s: i64,
+    ) -> Result<(), String> {
+        let host = self.machine_named(machine)?;
+        let input = HostInput::Clock { by_us: by_s.saturating_mul(1_000_000) };
+        self.queue.push(time, Some(ActorId::Host(host)), Event::Host(input));
+        self.log.act(time, machine, &format!("its clock is moved by {by_s:+} s"));
+        Ok(())
+    }
+
+    /// Members read the clock of the machine that they run on.
+    pub(crate) fn clock_moved(&mut self, time: Micros, host: u16, epoch_us: u64) {
+        let machine = self.hosts[usize::from(host)].machine;
+        for (at, slot) in (0..).zip(&mut self.members) {
+            if slot.machine != machine {
+                continue;
+            }
+            slot.config.epoch_us = epoch_us;
+            if slot.process.is_alive() {
+                let (incarnation, input) = (slot.incarnation, Input::Clock { epoch_us });
+                let event = Event::Member { incarnation, from: None, input };
+                let at_us = time + self.options.network.latency_us;
+                self.queue.push(at_us, Some(ActorId::Member(at)), event);
+            }
+        }
+    }
+
+    /// A machine is lost whole: its members die with their disks, its connections break, and what stands there
+    /// next is an empty one.
+    pub(crate) fn lose_machine(&mut self, time: Micros, name: &str) -> Result<(), String> {
+        let host = self.machine_named(name)?;
+        if self.hosts[usize::from(host)].address.is_none() {
+            return Err(format!(
+                "{name} is the only machine here; 'lab wipe' takes a member's disk"
+            ));
+        }
+        let there = (0..).zip(&self.members).filter(|(_, slot)| slot.machine == host);
+        let there: Vec<u16> = there.map(|(at, _)| at).collect();
+        for at in there {
+            self.end(time, at, MemberEnd::Killed);
+            let slot = &mut self.members[usize::from(at)];
+            slot.reason = frame::LOST.into();
+            if !slot.data_dir.is_empty() {
+                slot.disk.wipe();
+                self.disk_tally.lost += 1;
+            }
+        }
+        self.data_dirs.retain(|(machine, _), _| *machine != host);
+        self.wal_dirs.retain(|(machine, _), _| *machine != host);
+        self.hosts[usize::from(host)].opened.clear();
+        self.hang_up(time, host);
+        self.queue.push(time, Some(ActorId::Host(host)), Event::Host(HostInput::Lost));
+        self.log.fault(time, name, "the machine is lost, and an empty one stands in its place");
+        Ok(())
+    }
+
+    /// Nobody is there any more whom that machine called, or who called it.
+    fn hang_up(&mut self, time: Micros, host: u16) {
+        self.break_calls_to(time, ActorId::Host(host));
+        let own = self.host_calls.range((host, 0)..=(host, u64::MAX));
+        for call in own.map(|((_, call), _)| *call).collect::<Vec<_>>() {
+            self.checkers.saw(time, Sight::GaveUp { call: (host, call) });
+            self.cancel_call(time, host, call);
+        }
+    }
+}

@@ -1,0 +1,426 @@
+//! What travels between actors: raft messages between members, and clients' calls and answers.
+
+use bytes::Bytes;
+use frame::MessageKind;
+use member::{CallId, Input};
+use proto::{Metadata, Status};
+
+use crate::flights::FlightRecord;
+use crate::network::Fate;
+use crate::queue::Event;
+use crate::slot::MemberSlot;
+use crate::{ActorId, HostInput, Micros, World};
+use crate::{MemberNews, Stranger};
+use actor::Socket;
+
+/// What a call begins with.
+pub(crate) struct Question {
+    pub(crate) method: String,
+    pub(crate) metadata: Metadata,
+    /// None opens a stream.
+    pub(crate) request: Option<Bytes>,
+}
+
+impl Question {
+    fn for_member(self, call: CallId) -> Input {
+        let Question { method, metadata, request } = self;
+        match request {
+            Some(request) => Input::Call { call, method, metadata, request },
+            None => Input::Open { call, method, metadata },
+        }
+    }
+
+    fn for_host(self, call: CallId, from: String, at: Socket) -> HostInput {
+        let Question { method, metadata, request } = self;
+        HostInput::Served { call, from, at, method, metadata, request }
+    }
+}
+
+/// A call on its way: who waits for it.
+pub(crate) struct OpenCall {
+    pub(crate) host: u16,
+    pub(crate) host_call: u64,
+    /// A member, or a program of a host.
+    pub(crate) to: ActorId,
+    /// Where it listens.
+    pub(crate) socket: Socket,
+}
+
+impl World {
+    pub(crate) fn peer_message(
+        &mut self,
+        time: Micros,
+        from: u16,
+        to_id: u64,
+        bytes: Bytes,
+        label: member::PeerLabel,
+    ) {
+        let known = self.member_by_id(to_id);
+        let to = if self.has_network() { self.peer_by_url(from, to_id).or(known) } else { known };
+        let Some(to) = to else {
+            if let Some(other) = self.listens_instead(from, to_id) {
+                self.refuse_stranger(time, from, other);
+            }
+            return;
+        };
+        let from_id = self.members[usize::from(from)].id;
+        let (source, target) = (ActorId::Member(from), ActorId::Member(to));
+        if self.are_strangers(from, to) {
+            return self.refuse_stranger(time, from, to);
+        }
+        let is_there = (!self.has_network() || self.peer_by_url(from, to_id) == Some(to))
+            && self.is_linked(time, from, to);
+        let fate = match is_there {
+            true => self.network.send_to_peer(time, source, target, label.kind),
+            false => Fate::Lost(time + self.options.network.latency_us / 2),
+        };
+        let incarnation = self.members[usize::from(to)].incarnation;
+        let bytes = self.tamper_append(bytes, &label);
+        let mut deliver = |at| {
+            let input = Input::Peer { from: from_id, bytes: bytes.clone() };
+            let event = Event::Member { incarnation, from: Some(source), input };
+            self.queue.push(at, Some(target), event);
+        };
+        // Proposals and the like travel on a stream that gives nothing twice; raft itself takes
+        // everything else as often as it comes.
+        let once = matches!(label.kind, MessageKind::Propose | MessageKind::Other);
+        let (arrives_us, lost) = match fate {
+            Fate::Arrives(at) => {
+                deliver(at);
+                (at, false)
+            }
+            Fate::Twice(at, _) if once => {
+                deliver(at);
+                (at, false)
+            }
+            Fate::Twice(at, again) => {
+                deliver(at);
+                deliver(again);
+                (at, false)
+            }
+            Fate::Lost(at) => (at, true),
+        };
+        self.flights.add(FlightRecord {
+            from: source,
+            to: target,
+            label,
+            sent_us: time,
+            arrives_us,
+            lost,
+        });
+    }
+
+    /// Who runs where a member believes that another listens for its peers.
+    fn peer_by_url(&self, from: u16, to_id: u64) -> Option<u16> {
+        let slot = &self.members[usize::from(from)];
+        let known = slot.membership.iter().find(|member| member.id == to_id)?;
+        known.peer_urls.iter().find_map(|url| self.peer_at(slot, url))
+    }
+
+    /// Whether they run for different clusters, as far as is known.
+    fn are_strangers(&self, from: u16, to: u16) -> bool {
+        let [from, to] = [from, to].map(|at| self.members[usize::from(at)].cluster_id);
+        from != 0 && to != 0 && from != to
+    }
+
+    /// Who runs where that member is known to listen, but is somebody else.
+    fn listens_instead(&self, from: u16, to_id: u64) -> Option<u16> {
+        let known = self.members[usize::from(from)].membership.iter().find(|m| m.id == to_id)?;
+        let listens = |slot: &MemberSlot| {
+            slot.process.is_alive() && slot.config.peer_urls() == known.peer_urls
+        };
+        let other = self.members.iter().position(listens)? as u16;
+        self.are_strangers(from, other).then_some(other)
+    }
+
+    /// rafthttp asks every connection for its cluster, and takes nothing from another one.
+    fn refuse_stranger(&mut self, time: Micros, from: u16, to: u16) {
+        let slot = &mut self.members[usize::from(to)];
+        if slot.strangers.insert(from) {
+            let name = slot.name.clone();
+            let other = &self.members[usize::from(from)];
+            let (theirs, ours) = (other.cluster_id, self.members[usize::from(to)].cluster_id);
+            let text = format!(
+                "refuses {}: request cluster ID mismatch (got {theirs:x} want {ours:x})",
+                other.name
+            );
+            self.log.act(time, &name, &text);
+            self.tell_strangers(time, from, to);
+        }
+    }
+
+    /// Both sides of a refusal go to the logs of their processes.
+    fn tell_strangers(&mut self, time: Micros, refused: u16, by: u16) {
+        for (at, other, is_refused) in [(by, refused, false), (refused, by, true)] {
+            let slot = &self.members[usize::from(other)];
+            let release = slot.config.release.unwrap_or(slot.config.profile.release());
+            let peer = Stranger { id: slot.id, cluster_id: slot.cluster_id, release };
+            let slot = &self.members[usize::from(at)];
+            let (id, cluster_id) = (slot.id, slot.cluster_id);
+            self.tell_news(time, at, MemberNews::OtherCluster { id, cluster_id, peer, is_refused });
+        }
+    }
+
+    pub(crate) fn reply(
+        &mut self,
+        time: Micros,
+        from: ActorId,
+        call: CallId,
+        result: Result<Bytes, Status>,
+    ) {
+        let Some(open) = self.take_call(call) else { return };
+        let result = result.map(|bytes| self.tamper_reply(&open, bytes));
+        let host = ActorId::Host(open.host);
+        let fate = self.network.send_on_connection(time, from, host);
+        let (arrives_us, lost) = match fate {
+            Fate::Arrives(at) | Fate::Twice(at, _) => (at, false),
+            Fate::Lost(at) => (at, true),
+        };
+        self.call_flight(time, from, host, MessageKind::Reply, result.is_err(), arrives_us, lost);
+        let reply = Event::Host(HostInput::Reply { call: open.host_call, result });
+        self.on_its_way(from, host, (!lost).then_some(arrives_us), reply);
+    }
+
+    /// Something that has been sent on a connection arrives at that time. What a cut has stopped is sent again until
+    /// it does, as TCP sees to it: then it arrives in its order once the links are mended.
+    pub(crate) fn on_its_way(
+        &mut self,
+        from: ActorId,
+        to: ActorId,
+        arrives_us: Option<Micros>,
+        event: Event,
+    ) {
+        match arrives_us {
+            Some(at) => self.queue.push(at, Some(to), event),
+            None => self.held.push((from, to, event)),
+        }
+    }
+
+    /// The links are mended, and what was held up goes on.
+    pub(crate) fn send_again(&mut self, time: Micros) {
+        for (from, to, event) in std::mem::take(&mut self.held) {
+            let arrives_us = match self.network.send_on_connection(time, from, to) {
+                Fate::Arrives(at) | Fate::Twice(at, _) => Some(at),
+                Fate::Lost(_) => None,
+            };
+            self.on_its_way(from, to, arrives_us, event);
+        }
+    }
+
+    #[allow(clippy::too_many_arguments)] // one flight has that many facts
+    fn call_flight(
+        &mut self,
+        sent_us: Micros,
+        from: ActorId,
+        to: ActorId,
+        kind: MessageKind,
+        rejected: bool,
+        arrives_us: Micros,
+        lost: bool,
+    ) {
+        let label = member::PeerLabel { kind, rejected, ..member::PeerLabel::default() };
+        self.flights.add(FlightRecord { from, to, label, sent_us, arrives_us, lost });
+    }
+
+    /// A host's call, or its first message of a stream, goes to whoever listens there; which member that is.
+    pub(crate) fn call(
+        &mut self,
+        time: Micros,
+        host: u16,
+        host_call: u64,
+        address: &str,
+        mut question: Question,
+    ) -> Option<u16> {
+        let source = ActorId::Host(host);
+        self.hosts[usize::from(host)].called(time, host_call, address, &question.method);
+        let machine = self.hosts[usize::from(host)].machine;
+        let reached = self.reach(machine, address);
+        let is_http = question.method == proto::http::METHOD;
+        let listener = reached.and_then(|(on, socket)| self.listener(on, socket, is_http));
+        let Some(target) = listener else {
+            let refused = HostInput::Refused { call: host_call };
+            let at = time + 2 * self.options.network.latency_us;
+            self.queue.push(at, Some(source), Event::Host(refused));
+            return None;
+        };
+        if let (ActorId::Member(member), Some((_, socket))) = (target, reached) {
+            let listens = &self.members[usize::from(member)].listens;
+            question.metadata.at_metrics = !listens.clients.iter().any(|own| own.hears(socket));
+        }
+        self.next_call += 1;
+        let call = self.next_call;
+        let socket = reached.map_or(Socket::any(0), |(_, socket)| socket);
+        self.calls.insert(call, OpenCall { host, host_call, to: target, socket });
+        self.host_calls.insert((host, host_call), call);
+        let fate = self.network.send_on_connection(time, source, target);
+        let (arrives_us, lost) = match fate {
+            Fate::Arrives(at) | Fate::Twice(at, _) => (at, false),
+            Fate::Lost(at) => (at, true),
+        };
+        self.call_flight(time, source, target, MessageKind::Call, false, arrives_us, lost);
+        let event = match target {
+            ActorId::Member(member) => {
+                let incarnation = self.members[usize::from(member)].incarnation;
+                let input = question.for_member(call);
+                Event::Member { incarnation, from: Some(source), input }
+            }
+            ActorId::Host(host) => {
+                let from = self.hosts[usize::from(machine)].name.clone();
+                let at = self.hosts[usize::from(host)].listener(socket).unwrap_or(socket);
+                Event::Host(question.for_host(call, from, at))
+            }
+        };
+        self.on_its_way(source, target, (!lost).then_some(arrives_us), event);
+        match target {
+            ActorId::Member(member) => Some(member),
+            ActorId::Host(_) => None,
+        }
+    }
+
+    /// Something more on an open stream, from its client: a message, or that there will be none.
+    pub(crate) fn on_stream(
+        &mut self,
+        time: Micros,
+        host: u16,
+        host_call: u64,
+        message: Option<Bytes>,
+    ) {
+        let Some((call, target)) = self.open_call(host, host_call) else { return };
+        self.on_connection(
+            time,
+            host,
+            target,
+            match (target, message) {
+                (ActorId::Member(_), Some(message)) => {
+                    Sent::Member(Input::Message { call, message })
+                }
+                (ActorId::Member(_), None) => Sent::Member(Input::CloseSend { call }),
+                (ActorId::Host(_), Some(message)) => {
+                    Sent::Host(HostInput::ServedMessage { call, message })
+                }
+                (ActorId::Host(_), None) => Sent::Host(HostInput::ServedEnd { call, gone: false }),
+            },
+        );
+    }
+
+    fn on_connection(&mut self, time: Micros, host: u16, target: ActorId, sent: Sent) {
+        let source = ActorId::Host(host);
+        let arrives_us = match self.network.send_on_connection(time, source, target) {
+            Fate::Arrives(at) | Fate::Twice(at, _) => Some(at),
+            Fate::Lost(_) => None,
+        };
+        let event = match (target, sent) {
+            (ActorId::Member(member), Sent::Member(input)) => {
+                let incarnation = self.members[usize::from(member)].incarnation;
+                Event::Member { incarnation, from: Some(source), input }
+            }
+            (_, Sent::Host(input)) => Event::Host(input),
+            (ActorId::Host(_), Sent::Member(_)) => return,
+        };
+        self.on_its_way(source, target, arrives_us, event);
+    }
+
+    /// A message of a stream's answer, on its way to the client.
+    pub(crate) fn stream_message(
+        &mut self,
+        time: Micros,
+        from: ActorId,
+        call: CallId,
+        message: Bytes,
+    ) {
+        let Some(open) = self.calls.get(&call) else { return };
+        let (host, host_call) = (ActorId::Host(open.host), open.host_call);
+        let fate = self.network.send_on_connection(time, from, host);
+        let (arrives_us, lost) = match fate {
+            Fate::Arrives(at) | Fate::Twice(at, _) => (at, false),
+            Fate::Lost(at) => (at, true),
+        };
+        self.call_flight(time, from, host, MessageKind::Reply, false, arrives_us, lost);
+        for message in self.tamper_message(message) {
+            let input = Event::Host(HostInput::Message { call: host_call, message });
+            self.on_its_way(from, host, (!lost).then_some(arrives_us), input);
+        }
+    }
+
+    fn open_call(&self, host: u16, host_call: u64) -> Option<(CallId, ActorId)> {
+        let call = *self.host_calls.get(&(host, host_call))?;
+        Some((call, self.calls.get(&call)?.to))
+    }
+
+    /// Forgets an open call, on both sides.
+    pub(crate) fn take_call(&mut self, call: CallId) -> Option<OpenCall> {
+        let open = self.calls.remove(&call)?;
+        self.host_calls.remove(&(open.host, open.host_call));
+        Some(open)
+    }
+
+    /// Who listens for clients there on a machine: a member, alive or not, or a program of its host.
+    fn listener(&self, machine: u16, socket: Socket, is_http: bool) -> Option<ActorId> {
+        // A member that was stopped may have left its place to another.
+        let serves = |slot: &MemberSlot| {
+            let hears = |own: &Socket| own.hears(socket);
+            slot.machine == machine
+                && (slot.listens.clients.iter().any(hears)
+                    || is_http && slot.listens.metrics.iter().any(hears))
+        };
+        let all = || (0..).zip(&self.members).filter(|(_, slot)| serves(slot));
+        let alive = all().find(|(_, slot)| slot.process.is_alive());
+        let member = alive.or_else(|| all().next()).map(|(at, _)| ActorId::Member(at));
+        let program = self.hosts[usize::from(machine)].listener(socket);
+        member.or_else(|| program.map(|_| ActorId::Host(machine)))
+    }
+
+    /// The member with that id: a running one before another that has its data from the same backup.
+    pub(crate) fn member_by_id(&self, id: u64) -> Option<u16> {
+        let all = || (0..).zip(&self.members).filter(|(_, slot)| slot.id == id);
+        let alive = all().find(|(_, slot)| slot.process.is_alive());
+        alive.or_else(|| all().next()).map(|(at, _)| at)
+    }
+
+    pub(crate) fn cancel_call(&mut self, time: Micros, host: u16, host_call: u64) {
+        let Some((call, target)) = self.open_call(host, host_call) else { return };
+        self.take_call(call);
+        // Who gives up before anything has come through has never called.
+        if self.held.iter().any(|(_, _, event)| call_of(event) == Some((call, true))) {
+            let is_of_it = |event: &Event| call_of(event).is_some_and(|(own, _)| own == call);
+            self.held.retain(|(_, _, event)| !is_of_it(event));
+            return;
+        }
+        self.on_connection(
+            time,
+            host,
+            target,
+            match target {
+                ActorId::Member(_) => Sent::Member(Input::CancelCall { call }),
+                ActorId::Host(_) => Sent::Host(HostInput::ServedEnd { call, gone: true }),
+            },
+        );
+    }
+}
+
+/// Something on its way from a client, as its kind of server takes it.
+enum Sent {
+    Member(Input),
+    Host(HostInput),
+}
+
+/// The call that something on its way to a server belongs to, and whether the call begins with it.
+fn call_of(event: &Event) -> Option<(CallId, bool)> {
+    match event {
+        Event::Member { input, .. } => match input {
+            Input::Call { call, .. } | Input::Open { call, .. } => Some((*call, true)),
+            Input::Message { call, .. } | Input::CloseSend { call } => Some((*call, false)),
+            _ => None,
+        },
+        Event::Host(HostInput::Served { call, .. }) => Some((*call, true)),
+        Event::Host(HostInput::ServedMessage { call, .. } | HostInput::ServedEnd { call, .. }) => {
+            Some((*call, false))
+        }
+        _ => None,
+    }
+}
+
+/// A caller cannot say whose certificate its connection has: the listener knows.
+pub(crate) fn nameless(metadata: Metadata) -> Metadata {
+    Metadata { common_name: None, at_metrics: false, ..metadata }
+}

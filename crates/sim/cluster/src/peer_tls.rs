@@ -1,0 +1,253 @@
+//! TLS between members (`pkg/transport/listener_tls.go`, `rafthttp`): who lets whom in.
+//!
+//! A link carries both ways whoever opened it, so it stands if one of the two can connect to the other. A
+//! connection lasts as long as both processes; who was turned away tries again each second. What is said on
+//! both sides goes to their logs once for each reason. Left out: the proofs that each has its key, which
+//! starting checks, and the encryption.
+
+use std::collections::BTreeMap;
+
+use core::net::Ipv4Addr;
+use frame::Lock;
+use member::TlsInfo;
+use pki::{Certificate, ExtKeyUsage, KeyPair, VerifyOptions, pool, verify};
+use proto::Profile;
+
+use crate::slot::MemberSlot;
+use crate::{MemberNews, Micros, World};
+use actor::authority;
+
+/// How long somebody who was turned away waits.
+const AGAIN_US: Micros = 1_000_000;
+
+/// How two members were last found to stand.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Link {
+    /// Of both processes.
+    incarnations: (u32, u32),
+    is_up: bool,
+    again_us: Micros,
+    /// What was said of it.
+    said: Vec<String>,
+}
+
+/// Why one cannot connect to another: what it says, and what the other one does.
+pub(crate) struct Fault {
+    pub(crate) dialer: String,
+    listener: Option<String>,
+    /// The certificate that it showed.
+    shown: Option<Certificate>,
+}
+
+impl Fault {
+    /// The dialer turns away from the listener.
+    fn distrust(error: &pki::Error) -> Fault {
+        let alert = "remote error: tls: bad certificate";
+        Fault { dialer: error.to_string(), listener: Some(alert.into()), shown: None }
+    }
+
+    /// The listener turns the dialer away, with an alert.
+    fn refusal(listener: String, alert: &str) -> Fault {
+        let dialer = format!("remote error: tls: {alert}");
+        Fault { dialer, listener: Some(listener), shown: None }
+    }
+}
+
+impl World {
+    /// Whether messages can travel between two members.
+    pub(crate) fn is_linked(&mut self, time: Micros, from: u16, to: u16) -> bool {
+        let slots = [from, to].map(|at| &self.members[usize::from(at)]);
+        if slots.iter().all(|slot| slot.peer_tls.is_none()) {
+            return true;
+        }
+        let (low, high) = (from.min(to), from.max(to));
+        let incarnation = |at: u16| self.members[usize::from(at)].incarnation;
+        let incarnations = (incarnation(low), incarnation(high));
+        let links = &self.members[usize::from(low)].links;
+        let last = links.get(&high).filter(|link| link.incarnations == incarnations).cloned();
+        let mut link = last.unwrap_or_default();
+        if link.incarnations == incarnations && (link.is_up || time < link.again_us) {
+            return link.is_up;
+        }
+        let faults = [(from, to), (to, from)].map(|(a, b)| {
+            let url = peer_url(&self.members[usize::from(a)], &self.members[usize::from(b)]);
+            (a, b, self.dial(time, a, b, url))
+        });
+        link.incarnations = incarnations;
+        link.is_up = faults.iter().any(|(.., fault)| fault.is_none());
+        link.again_us = time + AGAIN_US;
+        for (dialer, listener, fault) in faults {
+            let Some(fault) = fault else { continue };
+            let said = format!("{dialer} {}", fault.dialer);
+            if !link.said.contains(&said) {
+                link.said.push(said);
+                self.tell_fault(time, (dialer, listener), fault);
+            }
+        }
+        let is_up = link.is_up;
+        self.members[usize::from(low)].links.insert(high, link);
+        is_up
+    }
+
+    /// The same for the picture, as it was found last.
+    pub(crate) fn lock(&self, from: u16, to: u16) -> Lock {
+        let slots = [from.min(to), from.max(to)].map(|at| &self.members[usize::from(at)]);
+        if slots.iter().all(|slot| slot.peer_tls.is_none()) {
+            return Lock::None;
+        }
+        let link = slots[0].links.get(&from.max(to));
+        let is_of_now =
+            |link: &&Link| link.incarnations == (slots[0].incarnation, slots[1].incarnation);
+        match link.filter(is_of_now) {
+            Some(link) if !link.is_up => Lock::Broken,
+            Some(_) => Lock::Closed,
+            None => Lock::None,
+        }
+    }
+
+    fn tell_fault(&mut self, time: Micros, (dialer, listener): (u16, u16), fault: Fault) {
+        let peer = self.members[usize::from(listener)].id;
+        if !fault.dialer.is_empty() {
+            let error = fault.dialer.clone();
+            self.tell_news(time, dialer, MemberNews::Unreachable { peer, error });
+        }
+        self.tell_rejection(time, (dialer, listener), fault);
+    }
+
+    /// What the listener says of it.
+    pub(crate) fn tell_rejection(
+        &mut self,
+        time: Micros,
+        (dialer, listener): (u16, u16),
+        fault: Fault,
+    ) {
+        if let Some(error) = fault.listener {
+            // The port is one of those that a machine gives to who connects.
+            let port = 32_768 + (time / 1_000 % 28_000) as u16;
+            let address = format!("{}:{port}", self.address_of(dialer));
+            let (ips, names) = fault.shown.map_or_else(Default::default, |shown| {
+                (shown.ip_addresses.iter().map(ToString::to_string).collect(), shown.dns_names)
+            });
+            self.tell_news(time, listener, MemberNews::Rejected { address, ips, names, error });
+        }
+    }
+
+    /// Where a member's calls come from.
+    fn address_of(&self, at: u16) -> Ipv4Addr {
+        let machine = self.members[usize::from(at)].machine;
+        let host = self.hosts.get(usize::from(machine));
+        host.and_then(|host| host.address).unwrap_or(Ipv4Addr::LOCALHOST)
+    }
+
+    /// Unix time on a member's machine.
+    fn clock_s(&self, time: Micros, at: u16) -> i64 {
+        let epoch_us = self.members[usize::from(at)].config.epoch_us;
+        i64::try_from((epoch_us + time) / 1_000_000).unwrap_or(i64::MAX)
+    }
+
+    /// One connects to the other, by the URL under which it knows it.
+    pub(crate) fn dial(&self, time: Micros, from: u16, to: u16, url: &str) -> Option<Fault> {
+        let (dialer, listener) = (&self.members[usize::from(from)], &self.members[usize::from(to)]);
+        let listens = listener.peer_tls.as_ref().filter(|tls| tls.listens);
+        let plain = |dialer: &str, listener: Option<&str>| {
+            let listener = listener.map(String::from);
+            Some(Fault { dialer: dialer.into(), listener, shown: None })
+        };
+        let tls = match (url.strip_prefix("https://"), listens) {
+            (None, None) => return None,
+            (Some(_), None) => {
+                return plain("http: server gave HTTP response to HTTPS client", None);
+            }
+            (None, Some(_)) => {
+                let text = "tls: first record does not look like a TLS handshake";
+                return plain("EOF", Some(text));
+            }
+            (Some(_), Some(tls)) => tls,
+        };
+        let authority = authority(url);
+        let host = authority.rsplit_once(':').map_or(authority, |(host, _)| host);
+        let own = dialer.peer_tls.as_ref().and_then(|tls| tls.files.as_ref());
+        // Who makes its own certificate takes any other, too.
+        let is_careless = dialer.peer_tls.as_ref().is_some_and(|tls| tls.files.is_none());
+        if !is_careless {
+            let chain = tls.files.as_ref().and_then(chain).unwrap_or_default();
+            let roots = own.map(roots).unwrap_or_default();
+            let (now_s, usage) = (self.clock_s(time, from), ExtKeyUsage::ServerAuth);
+            let options = VerifyOptions { roots: &roots, host: Some(host), now_s, usage };
+            if let Err(error) = verify(&chain, &options) {
+                return Some(Fault::distrust(&error));
+            }
+        }
+        if !tls.asks {
+            return None;
+        }
+        let Some(chain) = own.and_then(chain) else {
+            let text = "tls: client didn't provide a certificate";
+            return Some(Fault::refusal(text.into(), "bad certificate"));
+        };
+        let roots = tls.files.as_ref().map(roots).unwrap_or_default();
+        let (now_s, usage) = (self.clock_s(time, to), ExtKeyUsage::ClientAuth);
+        if let Err(error) =
+            verify(&chain, &VerifyOptions { roots: &roots, host: None, now_s, usage })
+        {
+            let text = format!("tls: failed to verify client certificate: {error}");
+            let alert = match error {
+                // Newer versions of Go tell more.
+                pki::Error::UnknownAuthority(_) if listener.config.profile >= Profile::V3_6 => {
+                    "unknown certificate authority"
+                }
+                pki::Error::Expired(_) if listener.config.profile >= Profile::V3_6 => {
+                    "expired certificate"
+                }
+                _ => "bad certificate",
+            };
+            return Some(Fault::refusal(text, alert));
+        }
+        let address = self.address_of(from).to_string();
+        let error = check_names(&chain[0], &address, &listener.names).err()?;
+        // The handshake is over then: the connection just ends.
+        let shown = chain.into_iter().next();
+        Some(Fault { dialer: "EOF".into(), listener: Some(error), shown })
+    }
+}
+
+/// The URL at which one member looks for another.
+fn peer_url<'a>(from: &'a MemberSlot, to: &'a MemberSlot) -> &'a str {
+    let known = from.membership.iter().find(|member| member.id == to.id);
+    let urls = known.map_or(to.config.peer_urls(), |member| &member.peer_urls);
+    urls.first().map_or("", String::as_str)
+}
+
+fn chain(files: &TlsInfo) -> Option<Vec<Certificate>> {
+    KeyPair::parse(&files.cert, &files.key).ok().map(|pair| pair.chain)
+}
+
+fn roots(files: &TlsInfo) -> Vec<Certificate> {
+    pool(files.trusted_ca.as_deref().unwrap_or_default()).unwrap_or_default()
+}
+
+/// `checkCertSAN`: a peer's certificate must have the address that it comes from, or the name of a machine
+/// there, unless it has neither addresses nor names.
+fn check_names(
+    certificate: &Certificate,
+    address: &str,
+    machines: &BTreeMap<String, String>,
+) -> Result<(), String> {
+    let names = &certificate.dns_names;
+    if !certificate.ip_addresses.is_empty() {
+        match certificate.verify_host(address) {
+            Ok(()) => return Ok(()),
+            Err(error) if names.is_empty() => return Err(error.to_string()),
+            Err(_) => {}
+        }
+    }
+    let is_there = |name: &String| machines.get(name).is_some_and(|known| known == address);
+    if names.is_empty() || names.iter().any(is_there) {
+        return Ok(());
+    }
+    let lost = names.iter().filter(|name| !machines.contains_key(*name));
+    let lost: Vec<String> = lost.map(|name| format!("lookup {name}: no such host")).collect();
+    let why = if lost.is_empty() { String::new() } else { format!(" ({})", lost.join(", ")) };
+    let names: Vec<String> = names.iter().map(|name| format!("{name:?}")).collect();
+    Err(format!("tls: {address:?} does not match any of DNSNames [{}]{why}", names.join(" ")))
+}

@@ -1,0 +1,116 @@
+//! What `ss` shows of a machine: who listens there, and who is connected with whom.
+//!
+//! Each call and each stream has a connection of its own, and a member has two with each of its peers. Whoever calls does
+//! so from a port that follows from the call's number, so that both machines show the same one.
+
+use core::net::Ipv4Addr;
+
+use crate::slot::MemberSlot;
+use crate::{ActorId, HostInput, Micros, OpenSocket, SocketOwner, World};
+use actor::Socket;
+
+/// Where Linux begins to count the ports of those who call, and how many there are.
+const FIRST_PORT: u64 = 32_768;
+const PORTS: u64 = 28_232;
+
+fn caller(ip: Ipv4Addr, number: u64) -> Socket {
+    Socket { ip, port: (FIRST_PORT + number % PORTS) as u16 }
+}
+
+fn text(socket: Socket) -> String {
+    match socket.ip.is_unspecified() {
+        true => format!("*:{}", socket.port),
+        false => format!("{}:{}", socket.ip, socket.port),
+    }
+}
+
+fn listens(socket: Socket, owner: SocketOwner) -> OpenSocket {
+    OpenSocket { local: text(socket), peer: None, owner }
+}
+
+fn connected(local: Socket, peer: Socket, owner: SocketOwner) -> OpenSocket {
+    OpenSocket { local: text(local), peer: Some(text(peer)), owner }
+}
+
+impl World {
+    pub(crate) fn tell_sockets(&mut self, time: Micros, host: u16, call: u64) {
+        let input = HostInput::Sockets { call, sockets: self.sockets(host) };
+        let at = time + self.options.network.latency_us;
+        self.queue.push(at, Some(ActorId::Host(host)), crate::queue::Event::Host(input));
+    }
+
+    fn sockets(&self, host: u16) -> Vec<OpenSocket> {
+        let slot = &self.hosts[usize::from(host)];
+        let mut all: Vec<OpenSocket> =
+            slot.listens().map(|socket| listens(socket, SocketOwner::Listener(socket))).collect();
+        let owner = |member: &MemberSlot| match member.owner {
+            Some((at, process)) if at == host => SocketOwner::Process(process),
+            _ => SocketOwner::Lab,
+        };
+        let runs =
+            |member: &&MemberSlot| member.machine == slot.machine && member.process.is_alive();
+        for member in self.members.iter().filter(runs) {
+            let own = member.listens.all().map(|socket| listens(*socket, owner(member)));
+            all.extend(own);
+            all.extend(self.peer_sockets(member, owner(member)));
+        }
+        for (number, open) in &self.calls {
+            let client = self.hosts[usize::from(open.host)].machine;
+            let (server, served) = match open.to {
+                ActorId::Member(at) => {
+                    let member = &self.members[usize::from(at)];
+                    (member.machine, owner(member))
+                }
+                ActorId::Host(at) => {
+                    let host = &self.hosts[usize::from(at)];
+                    let own = host.listener(open.socket).unwrap_or(open.socket);
+                    (host.machine, SocketOwner::Listener(own))
+                }
+            };
+            let ip = if client == server { open.socket.ip } else { self.own_address(client) };
+            let from = caller(ip, *number);
+            if open.host == host {
+                all.push(connected(from, open.socket, SocketOwner::Call(open.host_call)));
+            }
+            if server == slot.machine {
+                all.push(connected(open.socket, from, served));
+            }
+        }
+        all.dedup();
+        all
+    }
+
+    /// With each of its peers that runs and can be reached.
+    fn peer_sockets(&self, member: &MemberSlot, owner: SocketOwner) -> Vec<OpenSocket> {
+        let place = |id: u64| self.member_by_id(id).map(ActorId::Member);
+        let is_peer = |other: &&MemberSlot| {
+            let knows = member.membership.iter().any(|known| known.id == other.id);
+            let both = place(member.id).zip(place(other.id));
+            let is_cut = both.is_none_or(|(one, other)| self.network.is_cut(one, other));
+            other.id != member.id && other.process.is_alive() && knows && !is_cut
+        };
+        let listens = |slot: &MemberSlot, from: u16| {
+            let socket = slot.listens.peers.first().copied().unwrap_or(Socket::any(0));
+            let ip = match socket.ip.is_unspecified() {
+                true if slot.machine == from => Ipv4Addr::LOCALHOST,
+                true => self.own_address(slot.machine),
+                false => socket.ip,
+            };
+            Socket { ip, ..socket }
+        };
+        let mut all = Vec::new();
+        for other in self.members.iter().filter(is_peer) {
+            let (own, theirs) = (listens(member, other.machine), listens(other, member.machine));
+            let number = |from: &MemberSlot, to: &MemberSlot| from.id.rotate_left(1) ^ to.id;
+            let dials = caller(own.ip, number(member, other));
+            all.push(connected(dials, theirs, owner));
+            all.push(connected(own, caller(theirs.ip, number(other, member)), owner));
+        }
+        all
+    }
+
+    /// Where others find it; machines without a network have nothing but their loopback.
+    fn own_address(&self, machine: u16) -> Ipv4Addr {
+        self.address(machine).unwrap_or(Ipv4Addr::LOCALHOST)
+    }
+}

@@ -1,0 +1,240 @@
+//! Members that a program on a host started (`etcd ...`): their place in the world, and how the
+//! program learns of their end.
+
+use frame::{Action, Kind};
+use member::{Input, MemberConfig, MemberInfo};
+
+use crate::data_dirs::Folder;
+use crate::disk::Disk;
+use crate::queue::Event;
+use crate::slot::{Listens, MemberSlot};
+use crate::{ActorId, DataDir, HostInput, MemberEnd, MemberNews, MemberStart, Micros, World};
+use actor::Socket;
+
+/// What a command line says of who somebody is, and everything else as these flags have it.
+fn with_flags(flags: Option<&MemberConfig>, said: MemberConfig) -> MemberConfig {
+    let Some(flags) = flags else { return said };
+    MemberConfig {
+        name: said.name,
+        initial_cluster: said.initial_cluster,
+        initial_cluster_token: said.initial_cluster_token,
+        advertise_client_urls: said.advertise_client_urls,
+        profile: said.profile,
+        release: said.release,
+        force_new_cluster: said.force_new_cluster,
+        seed: said.seed,
+        epoch_us: said.epoch_us,
+        ..flags.clone()
+    }
+}
+
+impl World {
+    /// Starts a member in the name of process number `process` of a host.
+    pub(crate) fn start_member(
+        &mut self,
+        time: Micros,
+        host: u16,
+        process: u64,
+        start: MemberStart,
+    ) {
+        if let Err(end) = self.try_start_member(time, host, process, start) {
+            self.tell_end(time, (host, process), end);
+        }
+    }
+
+    fn try_start_member(
+        &mut self,
+        time: Micros,
+        host: u16,
+        process: u64,
+        start: MemberStart,
+    ) -> Result<(), MemberEnd> {
+        let machine = self.hosts[usize::from(host)].machine;
+        let unbound = |reason: String| MemberEnd::Unbound { reason };
+        for address in [&start.peer_addresses, &start.client_addresses, &start.metrics_addresses]
+            .into_iter()
+            .flatten()
+        {
+            self.check_address(machine, address).map_err(unbound)?;
+        }
+        for (path, files) in
+            [(Some(&start.data_dir), &start.files), (start.wal_dir.as_ref(), &start.wal_files)]
+        {
+            if let Some((path, files)) = path.zip(files.clone()) {
+                self.write_data_dir(host, DataDir { path: path.clone(), files, in_use: false });
+            }
+        }
+        let dir = (machine, start.data_dir.clone());
+        let has_log = self.has_log(&dir, &start);
+        if let Some(reason) = start.flaws.initial_cluster.clone().filter(|_| !has_log) {
+            return Err(unbound(reason));
+        }
+        if let Some(reason) = start.flaws.listening.clone() {
+            return Err(unbound(reason));
+        }
+        let runs_there = |slot: &MemberSlot| slot.uses(&dir) && slot.process.is_alive();
+        if self.members.iter().any(runs_there) {
+            return Err(MemberEnd::Locked);
+        }
+        if let Some(reason) = start.flaws.bootstrap.clone().filter(|_| !has_log) {
+            return Err(MemberEnd::Unfounded { reason });
+        }
+        if let Some(reason) = start.flaws.serving.clone() {
+            return Err(MemberEnd::Failed { reason });
+        }
+        let actor = self.place_of(&dir, &start);
+        self.use_data_dir(actor, dir);
+        self.use_wal_dir(actor, start.wal_dir.as_deref());
+        let slot = &mut self.members[usize::from(actor)];
+        if !slot.disk.has_log() && !start.joins {
+            let token = &start.config.initial_cluster_token;
+            slot.id = member::id::member_id(start.config.peer_urls(), token, None);
+        } else if let Some(id) = member::id_on_disk(&slot.disk.contents()) {
+            // Whoever was restored or copied is who its log says.
+            slot.id = id;
+        }
+        let sockets = |addresses: &[String]| {
+            addresses.iter().filter_map(|address| Socket::parse(address)).collect()
+        };
+        slot.listens = Listens {
+            clients: sockets(&start.client_addresses),
+            metrics: sockets(&start.metrics_addresses),
+            peers: sockets(&start.peer_addresses),
+        };
+        slot.peer_tls = start.peer_tls;
+        slot.names = start.names;
+        slot.config = with_flags(self.options.flags.as_deref(), start.config);
+        slot.joins = start.joins;
+        slot.owner = Some((host, process));
+        if let Err(reason) = self.ask_peers(time, actor) {
+            self.members[usize::from(actor)].owner = None;
+            return Err(MemberEnd::Unfounded { reason });
+        }
+        // Whoever joins knows the others before its log says a word of them.
+        let slot = &mut self.members[usize::from(actor)];
+        if let Some(join) = &slot.config.join {
+            slot.membership.clone_from(&join.members);
+        }
+        self.start(time, actor);
+        Ok(())
+    }
+
+    /// Whether the member that is to start goes on with a log.
+    fn has_log(&self, dir: &Folder, start: &MemberStart) -> bool {
+        let is_known = self.wal_dirs.get(dir) == start.wal_dir.as_ref();
+        match &start.wal_dir {
+            Some(wal_dir) if !is_known => {
+                self.data_dir(&(dir.0, wal_dir.clone())).is_some_and(|disk| !disk.seen().is_empty())
+            }
+            None if !is_known => false,
+            _ => self.data_dir(dir).is_some_and(Disk::has_log),
+        }
+    }
+
+    /// Nobody may listen there, and it must be an address of that machine.
+    fn check_address(&self, machine: u16, address: &str) -> Result<(), String> {
+        let Some(socket) = Socket::parse(address) else { return Ok(()) };
+        let failed = |why: &str| Err(format!("listen tcp {address}: bind: {why}"));
+        if !self.has_address(machine, socket.ip) {
+            return failed("cannot assign requested address");
+        }
+        match self.is_taken(machine, socket) {
+            true => failed("address already in use"),
+            false => Ok(()),
+        }
+    }
+
+    /// The place in the picture of a member that starts: that of whoever ran on the same directory, or
+    /// had its name, and is gone; else a new one. Two that run may have one name, as in etcd; then the
+    /// lab tells the second by its port.
+    fn place_of(&mut self, dir: &Folder, start: &MemberStart) -> u16 {
+        let name = &start.config.name;
+        let gone = |slot: &&MemberSlot| !slot.process.is_alive();
+        let find = |is_it: &dyn Fn(&MemberSlot) -> bool| {
+            self.members.iter().position(|slot| gone(&slot) && is_it(slot))
+        };
+        let found = find(&|slot| slot.uses(dir)).or_else(|| find(&|slot| slot.name == *name));
+        let port = start.client_addresses.first().and_then(|address| Socket::parse(address));
+        let port = port.map(|socket| socket.port);
+        let is_taken = |(at, slot): (usize, &MemberSlot)| Some(at) != found && slot.name == *name;
+        let label = match self.members.iter().enumerate().any(is_taken) {
+            true => format!("{name}:{}", port.unwrap_or(0)),
+            false => name.clone(),
+        };
+        match found {
+            Some(at) => {
+                self.members[at].name = label;
+                at as u16
+            }
+            None => {
+                let actor = self.add_member(0, start.config.clone(), port.unwrap_or(0));
+                self.members[usize::from(actor)].name = label;
+                actor
+            }
+        }
+    }
+
+    /// SIGTERM or SIGKILL to the member of a process.
+    pub(crate) fn signal_member(&mut self, time: Micros, host: u16, process: u64, kill: bool) {
+        let owner = Some((host, process));
+        let Some(at) = self.members.iter().position(|slot| slot.owner == owner) else { return };
+        let actor = at as u16;
+        if kill {
+            self.end(time, actor, MemberEnd::Killed);
+        } else {
+            self.signal(time, actor, Input::Stop, "told to stop (SIGTERM)");
+        }
+    }
+
+    /// SIGSTOP or SIGCONT to the member of a process, as somebody at the page would do it. It takes its time,
+    /// since the member may be ahead by a window.
+    pub(crate) fn pause_member(&mut self, time: Micros, host: u16, process: u64, is_paused: bool) {
+        let owner = Some((host, process));
+        let Some(slot) = self.members.iter().find(|slot| slot.owner == owner) else { return };
+        let kind = if is_paused { Kind::Pause } else { Kind::Resume };
+        let action = Action::Member { kind, member: slot.name.clone() };
+        let at = time + self.options.network.latency_us;
+        self.queue.push(at, None, Event::Act { action, origin: None });
+    }
+
+    /// The process of a member that was paused or resumed is what its machine shows.
+    pub(crate) fn tell_paused(&mut self, time: Micros, actor: u16, is_paused: bool) {
+        let Some((host, process)) = self.members[usize::from(actor)].owner else { return };
+        let input = HostInput::MemberPaused { process, is_paused };
+        self.queue.push(time, Some(ActorId::Host(host)), Event::Host(input));
+    }
+
+    /// The program that runs a member hears that it is ready: once it knows a leader, and the cluster knows
+    /// where it serves clients.
+    pub(crate) fn tell_ready(&mut self, time: Micros, actor: u16) {
+        let slot = &mut self.members[usize::from(actor)];
+        let is_known = |member: &MemberInfo| member.id == slot.id && !member.client_urls.is_empty();
+        let is_ready = slot.facts.leader != 0 && slot.membership.iter().any(is_known);
+        if slot.owner.is_none() || slot.is_ready || !is_ready {
+            return;
+        }
+        slot.is_ready = true;
+        let news = MemberNews::Ready { id: slot.id, cluster_id: slot.cluster_id };
+        self.tell_news(time, actor, news);
+    }
+
+    pub(crate) fn tell_news(&mut self, time: Micros, actor: u16, news: MemberNews) {
+        let Some((host, process)) = self.members[usize::from(actor)].owner else { return };
+        let at = time + self.options.network.latency_us;
+        let input = HostInput::MemberSaid { process, news };
+        self.queue.push(at, Some(ActorId::Host(host)), Event::Host(input));
+    }
+
+    /// The program whose member this was hears of its end.
+    pub(crate) fn tell_owner(&mut self, time: Micros, actor: u16, end: MemberEnd) {
+        if let Some(owner) = self.members[usize::from(actor)].owner.take() {
+            self.tell_end(time, owner, end);
+        }
+    }
+
+    fn tell_end(&mut self, time: Micros, (host, process): (u16, u64), end: MemberEnd) {
+        let at = time + self.options.network.latency_us;
+        let input = HostInput::MemberEnded { process, end };
+        self.queue.push(at, Some(ActorId::Host(host)), Event::Host(input));
+    }
+}

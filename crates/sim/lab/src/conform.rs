@@ -1,0 +1,404 @@
+//! Replays a recording of real etcd in a lab of its own and compares every line. Besides, no property
+//! that the lab checks may break on the way.
+//!
+//! A case starts as its recording did: members healthy, store at revision 1, m1 leading, one empty
+//! working directory, and one shell for all its commands. Its header says what else was true then;
+//! what the lab cannot do yet makes the case one that cannot run.
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use cluster::HostOptions;
+use frame::MachineOptions;
+use host::transcript::{self, Case};
+use host::{EtcdFlags, Host};
+use member::MemberConfig;
+use proto::Profile;
+
+use crate::case_pki::CasePki;
+use crate::{InProcess, Lab, Micros, SessionOptions, WorldOptions};
+
+/// A command may take this much virtual time.
+const COMMAND_US_MAX: Micros = 600_000_000;
+/// What comes before a recording's first command: all members are healthy.
+const HEALTHY: &str = "sleep 1";
+/// `warm: true`: etcd refuses membership changes before its peers were connected for 5 s.
+const WARM: &str = "sleep 6";
+/// Seeds to look through for one whose first leader is m1.
+const SEEDS_MAX: u64 = 1000;
+/// `auth: true`: user root with role root and password root, and authentication switched on. None
+/// of it is a revision of the store.
+const AUTH_COMMANDS: [&str; 3] = ["user add root:root", "user grant-role root root", "auth enable"];
+/// The tool of those commands with `tls: true`.
+const TLS_ETCDCTL: &str = "etcdctl --endpoints=https://127.0.0.1:2379 --cacert=pki/ca.crt \
+                           --cert=pki/client.crt --key=pki/client.key";
+
+/// How a case went.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum CaseOutcome {
+    Passed,
+    /// A diff for each command that answered otherwise.
+    Failed(Vec<String>),
+    /// The lab has no such thing yet.
+    CannotRun(String),
+}
+
+/// How a recording's session begins, for whoever runs one elsewhere than here.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CasePlan {
+    /// With a seed that makes m1 the first leader.
+    pub options: SessionOptions,
+    /// Console lines that bring the session to where the recording began. Each ends with status 0.
+    pub preparation: Vec<String>,
+    /// The members listen at `https`, and there are files under `pki/`: neither options nor console
+    /// lines can say that.
+    pub tls: bool,
+}
+
+impl CasePlan {
+    /// What a recording's header asks for under a profile (`3.4`). The error names what the lab has
+    /// not, or what cannot be read.
+    pub fn read(case: &Case, profile: &str) -> Result<CasePlan, String> {
+        let wanted = Wanted::read(case, profile)?;
+        let options = with_m1_leading(&wanted)?.lab().options().clone();
+        Ok(CasePlan { options, preparation: wanted.preparation(), tls: wanted.tls })
+    }
+}
+
+/// Runs one recording (the text of a `.trycmd` file) under a profile (`3.4`).
+pub fn run_case(text: &str, profile: &str) -> CaseOutcome {
+    let case = match transcript::parse(text) {
+        Ok(case) => case,
+        Err(error) => return CaseOutcome::CannotRun(format!("not a recording: {error}")),
+    };
+    let wanted = match Wanted::read(&case, profile) {
+        Ok(wanted) => wanted,
+        Err(reason) => return CaseOutcome::CannotRun(reason),
+    };
+    let mut session = match prepare(&wanted) {
+        Ok(session) => session,
+        Err(reason) => return CaseOutcome::CannotRun(reason),
+    };
+    let mut diffs = Vec::new();
+    for step in &case.steps {
+        let until = session.lab().now() + COMMAND_US_MAX;
+        let cwd = session.lab().prompt(&wanted.host).1.cwd;
+        match session.exec_on(&wanted.host, &step.command, until) {
+            Some((status, output)) => {
+                diffs.extend(transcript::compare(step, status, &output, &cwd));
+            }
+            None => {
+                let seconds = COMMAND_US_MAX / 1_000_000;
+                let text = format!("line {}: $ {}", step.line, step.command);
+                diffs.push(format!("{text}\n+did not end within {seconds} virtual seconds\n"));
+                return CaseOutcome::Failed(diffs);
+            }
+        }
+    }
+    let violations = session.lab().world().violations();
+    diffs.extend(violations.iter().map(|text| format!("+violation: {text}\n")));
+    if diffs.is_empty() { CaseOutcome::Passed } else { CaseOutcome::Failed(diffs) }
+}
+
+/// The reason why a case (`v3-kv/del`) is known to differ under a profile. A line of the list is
+/// `v3-kv/del: reason`, or `3.5 v3-kv/del: reason` if only that profile differs; `#` is a comment.
+pub fn known_difference<'a>(list: &'a str, profile: &str, case: &str) -> Option<&'a str> {
+    list.lines().filter(|line| !line.starts_with('#')).find_map(|line| {
+        let (listed, reason) = line.split_once(": ")?;
+        let listed = listed.strip_prefix(profile).map_or(listed, str::trim_start);
+        (listed == case).then_some(reason)
+    })
+}
+
+/// What a case's header asks for.
+struct Wanted {
+    profile: Profile,
+    members: u32,
+    /// Machines beside the client, `controller-0` and so on, on which no member runs yet.
+    machines: u32,
+    /// Where the commands are entered.
+    host: String,
+    /// The members were connected for more than five seconds.
+    warm: bool,
+    auth: bool,
+    /// The members serve API version 2.
+    v2: bool,
+    /// The members listen at `https` and want a certificate; there are some under `pki/`.
+    tls: bool,
+    flags: MemberFlags,
+    kube: Option<Kube>,
+}
+
+/// Which server kubectl finds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Kube {
+    /// None at all.
+    Client,
+    /// One that knows which kinds exist, and keeps objects as they are given.
+    StandIn,
+    /// A real one, over etcd, that has custom resources alone.
+    CustomResources,
+    /// A whole control plane with two nodes.
+    Cluster,
+}
+
+impl Kube {
+    fn read(case: &Case) -> Result<Option<Kube>, String> {
+        let header = |key: &str| case.header.get(key).map(String::as_str);
+        match (header("kube"), header("kinds")) {
+            (None, None) => Ok(None),
+            (Some("client"), None | Some("false")) => Ok(Some(Kube::Client)),
+            (Some("client"), Some("true")) => Ok(Some(Kube::StandIn)),
+            (Some("crd"), None) => Ok(Some(Kube::CustomResources)),
+            (Some("cluster"), None) => Ok(Some(Kube::Cluster)),
+            (kube, kinds) => Err(format!("'kube: {kube:?}, kinds: {kinds:?}' is not known")),
+        }
+    }
+
+    /// The lines that start it, and make `lab` know it.
+    fn preparation(self) -> &'static [&'static str] {
+        match self {
+            Kube::Client => &[],
+            // The world of the recordings is of the spring before they were made.
+            Kube::StandIn => &[
+                "date -s 2026-10-01 > /dev/null; kube-stand-in > /dev/null 2>&1 & disown; sleep 0.1",
+                WORLD_IN_LAB,
+            ],
+            Kube::CustomResources => {
+                &["export TMPDIR=$PWD", API_IN_LAB, "lab start api; lab wait api"]
+            }
+            Kube::Cluster => &[CLUSTER],
+        }
+    }
+
+    /// What lies on the machine, by path.
+    fn files(self) -> Option<(String, Bytes)> {
+        let has_context = matches!(self, Kube::CustomResources | Kube::Cluster);
+        has_context
+            .then(|| ("/root/.kube/config".into(), Bytes::from_static(KUBECONFIG.as_bytes())))
+    }
+}
+
+const KUBECONFIG: &str = "\
+apiVersion: v1
+kind: Config
+clusters:
+- name: kubernetes
+  cluster: {server: 'https://127.0.0.1:6443', insecure-skip-tls-verify: true}
+contexts:
+- name: kubernetes-admin@kubernetes
+  context: {cluster: kubernetes, user: kubernetes-admin}
+current-context: kubernetes-admin@kubernetes
+users:
+- name: kubernetes-admin
+  user: {token: admin}
+";
+
+/// `lab world FILE` fills the stand-in.
+const WORLD_IN_LAB: &str = r#"lab() {
+  if [ "$1" = world ]; then curl -s 127.0.0.1:8080/world --data-binary "@$2"; else command lab "$@"; fi
+}"#;
+
+const CLUSTER: &str = "\
+kube-apiserver --etcd-servers=http://127.0.0.1:2379 > /dev/null 2>&1 & disown
+kube-controller-manager --leader-elect=false --kubeconfig=.kube/config > /dev/null 2>&1 & disown
+kube-scheduler --leader-elect=false --kubeconfig=.kube/config > /dev/null 2>&1 & disown
+containerd > /dev/null 2>&1 & disown
+mkdir -p /etc/cni/net.d && echo '{}' > /etc/cni/net.d/10-own.conf
+for n in 1 2; do
+  kubelet --kubeconfig=.kube/config --hostname-override=node0$n --port=1025$n --healthz-port=1024$n > /dev/null 2>&1 & disown
+done
+until [ $(kubectl get nodes -o name 2> /dev/null | wc -l) = 2 ]; do sleep 0.1; done
+kubectl wait --for=condition=Ready nodes --all > /dev/null";
+
+/// `lab` knows the API server as it knows a member.
+const API_IN_LAB: &str = r#"lab() {
+  case "$1 $2" in
+    "start api") apiextensions-apiserver --etcd-servers=http://127.0.0.1:2379 > api.log 2>&1 & API=$!; disown ;;
+    "stop api") kill $API; while kill -0 $API 2> /dev/null; do sleep 0.01; done ;;
+    "wait api") until curl -s 127.0.0.1:6443/readyz > /dev/null; do sleep 0.05; done ;;
+    *) command lab "$@" ;;
+  esac
+}"#;
+
+impl Wanted {
+    /// The error names what the lab has not, or what cannot be read.
+    fn read(case: &Case, profile: &str) -> Result<Wanted, String> {
+        let profile = Profile::parse(profile).ok_or_else(|| {
+            format!("profile '{profile}' is not in this lab: {}", Profile::names())
+        })?;
+        let flag = |key: &str| case.header.get(key).is_some_and(|value| value == "true");
+        for key in case.header.keys() {
+            match key.as_str() {
+                // Masked output is recorded as wildcards already.
+                "title" | "members" | "warm" | "auth" | "v2" | "tls" | "etcd-args" | "mask"
+                | "machines" | "host" | "kube" | "kinds" => {}
+                _ => return Err(format!("'{key}' is not a header that is known")),
+            }
+        }
+        let members = case.header.get("members").map_or(Ok(1), |text| text.parse::<u32>());
+        let machines = case.header.get("machines").map_or(Ok(0), |text| text.parse::<u32>());
+        let args = case.header.get("etcd-args").map_or("", String::as_str);
+        Ok(Wanted {
+            profile,
+            members: members.map_err(|_| "'members' is not a number".to_string())?,
+            machines: machines.map_err(|_| "'machines' is not a number".to_string())?,
+            host: case.header.get("host").cloned().unwrap_or_else(|| "client".into()),
+            warm: flag("warm"),
+            auth: flag("auth"),
+            v2: flag("v2"),
+            tls: flag("tls"),
+            flags: MemberFlags::read(profile, args)?,
+            kube: Kube::read(case)?,
+        })
+    }
+
+    /// The lines that come before the recording's own.
+    fn preparation(&self) -> Vec<String> {
+        let mut lines = vec![if self.warm { WARM } else { HEALTHY }.to_string()];
+        if self.auth {
+            let etcdctl = if self.tls { TLS_ETCDCTL } else { "etcdctl" };
+            lines.extend(AUTH_COMMANDS.map(|command| format!("{etcdctl} {command}")));
+        }
+        if let Some(kube) = self.kube {
+            lines.extend(kube.preparation().iter().map(ToString::to_string));
+        }
+        lines
+    }
+}
+
+/// Flags of `etcd-args` that a member's configuration can take.
+#[derive(Debug, Default, PartialEq, Eq)]
+struct MemberFlags {
+    /// `--quota-backend-bytes`; 0 is etcd's default.
+    quota_backend_bytes: i64,
+}
+
+impl MemberFlags {
+    fn read(profile: Profile, args: &str) -> Result<MemberFlags, String> {
+        let words: Vec<String> = args.split_whitespace().map(str::to_string).collect();
+        let names = words.iter().filter_map(|word| word.strip_prefix("--"));
+        for name in names.map(|word| word.split('=').next().unwrap_or(word)) {
+            if name != "quota-backend-bytes" {
+                return Err(format!("'etcd-args: --{name}' is not in this lab yet"));
+            }
+        }
+        let flags = EtcdFlags::parse(profile, &words, &BTreeMap::new(), &|path| Err(path.into()))
+            .map_err(|error| format!("'etcd-args: {args}' cannot be read: {error:?}"))?;
+        Ok(MemberFlags { quota_backend_bytes: flags.quota_backend_bytes })
+    }
+}
+
+/// A session as the case's header wants it.
+fn prepare(wanted: &Wanted) -> Result<InProcess, String> {
+    let mut session = with_m1_leading(wanted)?;
+    for line in wanted.preparation() {
+        let until = session.lab().now() + COMMAND_US_MAX;
+        match session.exec(&line, until) {
+            Some((0, _)) => {}
+            Some((_, output)) => return Err(format!("to begin: {line}: {}", output.trim_end())),
+            None => return Err(format!("to begin: {line} does not end")),
+        }
+    }
+    Ok(session)
+}
+
+fn with_m1_leading(wanted: &Wanted) -> Result<InProcess, String> {
+    let pki = wanted.tls.then(CasePki::new);
+    for seed in 1..=SEEDS_MAX {
+        let profile = wanted.profile.minor_version().to_string();
+        let options = SessionOptions {
+            seed,
+            members: wanted.members,
+            profile,
+            v2: wanted.v2,
+            quota_backend_bytes: wanted.flags.quota_backend_bytes,
+            machines: empty_machines(wanted.machines),
+            kubernetes: false,
+        };
+        let flags = MemberConfig {
+            client_cert_auth: wanted.tls,
+            client_tls: pki.as_ref().map(|pki| Box::new(pki.listener.clone())),
+            ..MemberConfig::default()
+        };
+        let files = pki.as_ref().map(|pki| pki.files.clone()).unwrap_or_default();
+        // The recordings were made with nothing to read on standard input.
+        let console = |mut options: HostOptions| -> Box<dyn cluster::Console> {
+            options.files.extend(files.clone());
+            options.files.extend(wanted.kube.and_then(Kube::files));
+            options.has_kubernetes = wanted.kube.is_some();
+            Box::new(Host::new(HostOptions { terminal: false, ..options }))
+        };
+        let lab = Lab::with_console(options, WorldOptions::new(seed), flags, console)?;
+        let mut session = InProcess::new(lab);
+        session.run_to_first_leader(60_000_000)?;
+        if wanted.machines > 0 || session.lab().world().leader() == Some(0) {
+            return Ok(session);
+        }
+    }
+    Err(format!("no seed up to {SEEDS_MAX} makes m1 the first leader"))
+}
+
+/// A client and so many controllers, as in the scene `scratch`.
+fn empty_machines(controllers: u32) -> Vec<MachineOptions> {
+    let machine = |name: String, last: u32| MachineOptions {
+        name,
+        address: format!("10.240.0.{last}"),
+        has_etcd: false,
+    };
+    let controllers = (0..controllers).map(|at| machine(format!("controller-{at}"), 10 + at));
+    let all: Vec<MachineOptions> = controllers.collect();
+    if all.is_empty() { all } else { [vec![machine("client".into(), 5)], all].concat() }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn read(header: &str) -> Result<Wanted, String> {
+        let text = format!("# t\n{header}\n```console\n$ true\n\n```\n");
+        Wanted::read(&transcript::parse(&text).expect("well formed"), "3.5")
+    }
+
+    #[test]
+    fn the_list_of_differences_is_by_profile_or_for_all() {
+        let list = "# a/b: no\na/b: both\n3.5 a/c: one\n";
+        assert_eq!(known_difference(list, "3.4", "a/b"), Some("both"));
+        assert_eq!(known_difference(list, "3.5", "a/b"), Some("both"));
+        assert_eq!(known_difference(list, "3.5", "a/c"), Some("one"));
+        assert_eq!(known_difference(list, "3.4", "a/c"), None);
+    }
+
+    #[test]
+    fn headers_are_understood_or_named() {
+        let wanted = read(
+            "<!-- members: 3 -->\n<!-- warm: true -->\n<!-- auth: true -->\n<!-- mask: x(.*) -->\n\
+             <!-- v2: false -->\n<!-- etcd-args: --quota-backend-bytes=2097152 -->",
+        )
+        .expect("known");
+        assert_eq!((wanted.members, wanted.warm, wanted.auth), (3, true, true));
+        assert_eq!(
+            wanted.preparation(),
+            [
+                "sleep 6",
+                "etcdctl user add root:root",
+                "etcdctl user grant-role root root",
+                "etcdctl auth enable"
+            ]
+        );
+        assert!(!wanted.tls && read("<!-- tls: true -->").expect("known").tls);
+        assert!(!wanted.v2 && read("<!-- v2: true -->").expect("known").v2);
+        assert_eq!(wanted.profile, Profile::V3_5);
+        assert_eq!(wanted.flags, MemberFlags { quota_backend_bytes: 2_097_152 });
+        for (header, error) in [
+            ("<!-- colour: red -->", "'colour' is not a header that is known"),
+            ("<!-- members: few -->", "'members' is not a number"),
+            (
+                "<!-- etcd-args: --enable-pprof -->",
+                "'etcd-args: --enable-pprof' is not in this lab yet",
+            ),
+        ] {
+            assert_eq!(read(header).err().as_deref(), Some(error));
+        }
+    }
+}

@@ -1,0 +1,309 @@
+//! `kube-apiserver` as kubeadm sets it up: TLS to its clients and to etcd, encryption at rest, and what its log says
+//! when etcd cannot be reached.
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use host::{Host, HostOptions};
+use lab::{EPOCH_US, InProcess, Lab, SessionOptions, WorldOptions};
+use member::MemberConfig;
+use pki::{Certificate, Issuer, PrivateKey, Subject, Usage, issue, pem};
+
+const START_S: i64 = (EPOCH_US / 1_000_000) as i64;
+const DAY_S: i64 = 86_400;
+
+/// Certificates by file, with their keys.
+#[derive(Default)]
+struct Files(BTreeMap<String, Bytes>);
+
+type Owner = (Certificate, PrivateKey);
+
+impl Files {
+    /// `who` is a common name, and an organization behind a slash.
+    fn add(&mut self, name: &str, who: &str, usage: Usage, issuer: Option<&Owner>) -> Owner {
+        let key = PrivateKey::from_seed(name.as_bytes());
+        let signer = issuer.map_or(Issuer::Own(&key), |(by, key)| Issuer::Authority(by, key));
+        let (common_name, organization) = who.split_once('/').unwrap_or((who, ""));
+        let hosts: &[&str] = if usage == Usage::Both { &["127.0.0.1"] } else { &[] };
+        let not_after_s = if name == "old" { START_S - 1 } else { START_S + DAY_S };
+        let not_before_s = START_S - DAY_S;
+        let subject =
+            Subject { common_name, organization, hosts, usage, not_before_s, not_after_s };
+        let der = issue(&subject, &key.public_key(), signer);
+        self.0.insert(format!("{name}.crt"), pem::encode("CERTIFICATE", &der).into());
+        self.0.insert(format!("{name}.key"), key.to_pem().into());
+        (Certificate::parse(&der).expect("a certificate"), key)
+    }
+}
+
+const ENCRYPTION: &str = "\
+kind: EncryptionConfiguration
+apiVersion: apiserver.config.k8s.io/v1
+resources:
+- resources: [secrets]
+  providers:
+  - aescbc: {keys: [{name: key1, secret: AAECAwQFBgcICQoLDA0ODw==}]}
+  - identity: {}
+";
+
+const KUBECONFIG: &str = "\
+apiVersion: v1
+kind: Config
+current-context: own
+contexts: [{name: own, context: {cluster: here, user: admin}}]
+clusters:
+- name: elsewhere
+  cluster: {server: 'https://127.0.0.1:1'}
+- name: here
+  cluster: {server: 'https://127.0.0.1:6443', certificate-authority: ca.crt}
+users: [{name: admin, user: {client-certificate: admin.crt, client-key: admin.key}}]
+";
+
+fn files() -> BTreeMap<String, Bytes> {
+    let mut files = Files::default();
+    let ca = files.add("ca", "kubernetes", Usage::Authority, None);
+    let etcd_ca = files.add("etcd-ca", "etcd-ca", Usage::Authority, None);
+    files.add("apiserver", "kube-apiserver", Usage::Both, Some(&ca));
+    files.add("admin", "kubernetes-admin/system:masters", Usage::Client, Some(&ca));
+    files.add("alice", "alice", Usage::Client, Some(&ca));
+    files.add("manager", "system:kube-controller-manager", Usage::Client, Some(&ca));
+    files.add("old", "kubernetes-admin/system:masters", Usage::Client, Some(&ca));
+    files.add("etcd", "t1", Usage::Both, Some(&etcd_ca));
+    files.add("client", "kube-apiserver-etcd-client", Usage::Client, Some(&etcd_ca));
+    files.0.insert("enc.yaml".into(), ENCRYPTION.into());
+    files.0.insert("admin.conf".into(), KUBECONFIG.into());
+    files.0
+}
+
+struct Session(InProcess);
+
+impl Session {
+    /// With an etcd at port 42379 that takes nobody without a certificate.
+    fn new() -> Session {
+        let options =
+            SessionOptions { members: 1, profile: "3.7".into(), ..SessionOptions::default() };
+        let lab = Lab::with_console(options, WorldOptions::new(1), MemberConfig::default(), |it| {
+            Box::new(Host::new(HostOptions { files: files(), has_kubernetes: true, ..it }))
+        });
+        let mut session = InProcess::new(lab.expect("good options"));
+        session.run_to_first_leader(60_000_000).expect("a leader");
+        let mut session = Session(session);
+        session.ok(
+            "etcd --name t1 --listen-client-urls https://127.0.0.1:42379 --advertise-client-urls \
+             https://127.0.0.1:42379 --listen-peer-urls http://127.0.0.1:42380 \
+             --initial-advertise-peer-urls http://127.0.0.1:42380 --initial-cluster \
+             t1=http://127.0.0.1:42380 --cert-file=etcd.crt --key-file=etcd.key \
+             --trusted-ca-file=etcd-ca.crt --client-cert-auth > t1.log 2>&1 &",
+        );
+        session.ok("lab wait http://127.0.0.1:42379");
+        session
+    }
+
+    /// Exit status and output of a line.
+    fn run(&mut self, line: &str) -> (i32, String) {
+        let until = self.0.lab().now() + 300_000_000;
+        self.0.exec(line, until).unwrap_or_else(|| panic!("it does not end: {line}"))
+    }
+
+    /// The output of a line that must go well.
+    fn ok(&mut self, line: &str) -> String {
+        let (status, output) = self.run(line);
+        assert_eq!(status, 0, "{line}: {output}");
+        output
+    }
+
+    /// Starts the server, and comes back when it is ready.
+    fn serve(&mut self, more: &str) {
+        self.ok(&format!("{SERVER} {more} > api.log 2>&1 & API=$!"));
+        let ready = format!(
+            "for n in $(seq 50); do {KUBECTL} get --raw=/readyz > ready.txt 2>&1 && break; sleep 0.1; done; grep -q ^ok \
+             ready.txt || {{ cat ready.txt api.log; false; }}"
+        );
+        self.ok(&ready);
+    }
+}
+
+const SERVER: &str = "kube-apiserver --etcd-servers=https://127.0.0.1:42379 \
+    --etcd-cafile=etcd-ca.crt --etcd-certfile=client.crt --etcd-keyfile=client.key \
+    --tls-cert-file=apiserver.crt --tls-private-key-file=apiserver.key --client-ca-file=ca.crt";
+const KUBECTL: &str = "kubectl --kubeconfig=admin.conf";
+const ETCDCTL: &str = "etcdctl --endpoints=https://127.0.0.1:42379 --cacert=etcd-ca.crt \
+    --cert=client.crt --key=client.key";
+
+#[test]
+fn clients_and_server_know_each_other_by_certificates() {
+    let mut lab = Session::new();
+    lab.serve("");
+    assert!(lab.ok(&format!("{KUBECTL} get ns default")).contains("default   Active"));
+    let plain = "kubectl --server=https://127.0.0.1:6443";
+    let admin = "--client-certificate=admin.crt --client-key=admin.key";
+    for (line, said) in [
+        (
+            format!("{plain} --certificate-authority=etcd-ca.crt {admin} get ns"),
+            "tls: failed to verify certificate: x509: certificate signed by unknown authority",
+        ),
+        (
+            format!(
+                "{plain} --certificate-authority=ca.crt --client-certificate=old.crt --client-key=old.key get ns"
+            ),
+            "error: You must be logged in to the server (Unauthorized)",
+        ),
+        (
+            format!(
+                "{plain} --certificate-authority=ca.crt --client-certificate=client.crt --client-key=client.key get ns"
+            ),
+            "error: You must be logged in to the server (Unauthorized)",
+        ),
+        ("curl -si http://127.0.0.1:6443/readyz; false".into(), "400 Bad Request"),
+    ] {
+        let (status, output) = lab.run(&line);
+        assert!(status != 0 && output.contains(said), "{line}: {output}");
+    }
+    let text = lab.ok("curl -s http://127.0.0.1:6443/readyz");
+    assert_eq!(text, "Client sent an HTTP request to an HTTPS server.\n");
+}
+
+/// No process knows the sessions of the one before it.
+#[test]
+fn clients_connect_again_when_a_server_was_started_anew() {
+    let mut lab = Session::new();
+    lab.serve("");
+    lab.ok("kube-controller-manager --leader-elect=false --kubeconfig=admin.conf > manager.log 2>&1 & disown");
+    let account = |name: &str| {
+        let there = format!("{KUBECTL} get sa default -n {name} > /dev/null 2>&1");
+        format!("{KUBECTL} create ns {name} && until {there}; do sleep 0.1; done")
+    };
+    lab.ok(&account("before"));
+    lab.ok("kill $API; wait $API; true");
+    lab.serve("");
+    lab.ok(&account("after-the-server"));
+    lab.ok("lab kill t1; sleep 1; lab start t1; lab wait http://127.0.0.1:42379");
+    lab.ok(&account("after-etcd"));
+    assert_eq!(lab.ok("cat manager.log"), "");
+    assert!(lab.ok(&format!("{KUBECTL} get cs")).contains("controller-manager   Healthy"));
+}
+
+#[test]
+fn the_log_says_why_etcd_cannot_be_reached() {
+    let mut lab = Session::new();
+    let fatal = "] Error creating leases: error creating storage factory: ";
+    for (from, to, warning, end) in [
+        (
+            "127.0.0.1:42379",
+            "127.0.0.1:2999",
+            "{Addr: \"127.0.0.1:2999\", ServerName: \"127.0.0.1:2999\", }. Err: connection error: desc = \
+             \"transport: Error while dialing: dial tcp 127.0.0.1:2999: connect: connection refused\"\n",
+            "etcd grpc connection not ready: context deadline exceeded\n",
+        ),
+        (
+            "--etcd-cafile=etcd-ca.crt",
+            "--etcd-cafile=ca.crt",
+            "desc = \"transport: authentication handshake failed: tls: failed to verify certificate: x509: certificate \
+             signed by unknown authority\"\n",
+            "etcd grpc connection not ready: context deadline exceeded\n",
+        ),
+        (
+            "--etcd-certfile=client.crt --etcd-keyfile=client.key",
+            "--etcd-certfile=admin.crt --etcd-keyfile=admin.key",
+            "desc = \"error reading server preface: remote error: tls: bad certificate\"\n",
+            "etcd grpc connection not ready: context deadline exceeded\n",
+        ),
+        ("client.crt", "nofile.crt", "", "open nofile.crt: no such file or directory\n"),
+        ("client.key", "admin.key", "", "tls: private key does not match public key\n"),
+    ] {
+        let line = SERVER.replace(from, to);
+        let (status, output) = lab.run(&format!("time {line}"));
+        assert_eq!(status, 255, "{output}");
+        assert!(output.contains(warning), "{output}");
+        assert!(output.contains(&format!("{fatal}{end}")), "{output}");
+        assert_eq!(output.contains("real\t0m20."), !warning.is_empty(), "{output}");
+    }
+}
+
+#[test]
+fn secrets_are_encrypted_and_old_ones_when_they_are_written_again() {
+    let mut lab = Session::new();
+    lab.serve("");
+    let create =
+        |name: &str| format!("{KUBECTL} create secret generic {name} --from-literal=a=s3cr3t");
+    let raw =
+        |name: &str| format!("{ETCDCTL} get /registry/secrets/default/{name} --print-value-only");
+    lab.ok(&create("old"));
+    lab.ok("kill $API; wait $API; true");
+    lab.serve("--encryption-provider-config=enc.yaml");
+    lab.ok(&create("new"));
+    assert!(lab.ok(&raw("old")).contains("s3cr3t"));
+    assert!(lab.ok(&raw("new")).starts_with("k8s:enc:aescbc:v1:key1:"));
+    lab.ok(&format!("{KUBECTL} get secrets -A -o json | {KUBECTL} replace -f -"));
+    assert!(lab.ok(&raw("old")).starts_with("k8s:enc:aescbc:v1:key1:"));
+    let value = lab.ok(&format!("{KUBECTL} get secret old -o jsonpath='{{.data.a}}' | base64 -d"));
+    assert_eq!(value, "s3cr3t");
+    // Without its key nobody can read it.
+    lab.ok("kill $API; wait $API; sed -i s/key1/key2/ enc.yaml");
+    lab.serve("--encryption-provider-config=enc.yaml");
+    let (status, output) = lab.run(&format!("{KUBECTL} get secret old"));
+    let why = "no matching key was found for the provided AES transformer";
+    assert!(status == 1 && output.contains(why), "{output}");
+}
+
+#[test]
+fn a_server_without_etcd_is_not_ready() {
+    let mut lab = Session::new();
+    lab.serve("");
+    let all = lab.ok(&format!("{KUBECTL} get --raw='/readyz?verbose'"));
+    assert!(all.starts_with("[+]ping ok\n[+]log ok\n[+]etcd ok\n"), "{all}");
+    assert!(all.ends_with("[+]shutdown ok\nreadyz check passed\n"), "{all}");
+    // A look at etcd is good for a second.
+    lab.ok("lab kill t1; sleep 1");
+    let (_, output) = lab.run(&format!("{KUBECTL} get --raw=/readyz"));
+    assert!(output.contains("[-]etcd failed: reason withheld"), "{output}");
+    let (_, output) = lab.run(&format!("{KUBECTL} get --raw=/healthz/etcd"));
+    assert!(output.contains("error getting data from etcd: context deadline exceeded"), "{output}");
+    lab.ok("lab start t1; lab wait http://127.0.0.1:42379; sleep 3");
+    assert_eq!(lab.ok(&format!("{KUBECTL} get --raw=/healthz/etcd")), "ok");
+}
+
+#[test]
+fn roles_decide_where_the_server_is_told_so() {
+    let mut lab = Session::new();
+    lab.serve("--authorization-mode=Node,RBAC");
+    let kubectl =
+        |name: &str| format!("{KUBECTL} --client-certificate={name}.crt --client-key={name}.key");
+    let (status, output) = lab.run(&format!("{} get pods", kubectl("alice")));
+    let why = "Error from server (Forbidden): pods is forbidden: User \"alice\" cannot list resource \"pods\" in API \
+               group \"\" in the namespace \"default\"\n";
+    assert_eq!((status, output.as_str()), (1, why));
+    assert_eq!(lab.run(&format!("{KUBECTL} auth can-i list pods --as=alice")), (1, "no\n".into()));
+    lab.ok(&format!("{KUBECTL} create rolebinding see --clusterrole=view --user=alice"));
+    // A controller does what its own role says.
+    lab.ok("sed 's/admin.crt/manager.crt/; s/admin.key/manager.key/' admin.conf > manager.conf");
+    lab.ok("kube-controller-manager --kubeconfig=manager.conf > manager.log 2>&1 & disown");
+    // `view` is made of other roles, whose rules a controller writes down in it.
+    lab.ok(&format!("until {} get pods 2> /dev/null; do sleep 0.1; done", kubectl("alice")));
+    let there = format!("{KUBECTL} get rs -o name 2> /dev/null | grep -q web");
+    lab.ok(&format!("{KUBECTL} create deployment web --image=nginx"));
+    lab.ok(&format!("until {there}; do sleep 0.1; done"));
+    lab.ok(&format!("until {KUBECTL} get pods -o name | grep -q web; do sleep 0.1; done"));
+}
+
+/// As the scene `api-server` begins.
+#[test]
+fn without_certificates_everybody_may_do_everything() {
+    let mut lab = Session::new();
+    lab.ok("kube-apiserver --etcd-servers=http://127.0.0.1:2379 > api.log 2>&1 & disown");
+    lab.ok("kubectl config set-cluster own --server=https://127.0.0.1:6443 --insecure-skip-tls-verify=true");
+    lab.ok("kubectl config set-credentials admin --token=admin");
+    lab.ok(
+        "kubectl config set-context own --cluster=own --user=admin; kubectl config use-context own",
+    );
+    lab.ok("containerd > /dev/null 2>&1 & disown");
+    lab.ok("mkdir -p /etc/cni/net.d && echo '{}' > /etc/cni/net.d/10-own.conf");
+    for program in
+        ["kube-controller-manager", "kube-scheduler", "kubelet --hostname-override=node01"]
+    {
+        lab.ok(&format!("{program} --kubeconfig=/root/.kube/config > /dev/null 2>&1 & disown"));
+    }
+    lab.ok("until kubectl get nodes 2> /dev/null | grep -q node01; do sleep 0.1; done");
+    lab.ok("kubectl create deployment web --image=nginx");
+    lab.ok("kubectl wait --for=condition=Available deployment/web --timeout=60s");
+}

@@ -1,0 +1,272 @@
+//! A control plane that kubeadm has made, as people find it, break it, mend it and restore it: the scene `kubeadm`.
+
+use frame::MachineOptions;
+use frame::kubernetes::{KubeAsk, KubeTold, WriteView};
+use host::{Host, HostOptions};
+use lab::{InProcess, Lab, LabEvent, SessionOptions, WorldOptions};
+use member::MemberConfig;
+
+const SCENE: &str = include_str!("../../../../lessons/scenes/kubeadm.toml");
+pub(crate) const ETCDCTL: &str = "kubectl exec etcd-controlplane -n kube-system -- etcdctl \
+                       --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/server.crt \
+                       --key=/etc/kubernetes/pki/etcd/server.key";
+pub(crate) const MANIFESTS: &str = "/etc/kubernetes/manifests";
+
+const MACHINES: [(&str, &str); 3] =
+    [("controlplane", "172.30.1.2"), ("node01", "172.30.2.2"), ("node02", "172.30.3.2")];
+
+pub(crate) struct Session(InProcess);
+
+impl Session {
+    pub(crate) fn new() -> Session {
+        Session::of(SCENE, &MACHINES)
+    }
+
+    /// A scene with its machines, by name and address.
+    pub(crate) fn of(scene: &str, machines: &[(&str, &str)]) -> Session {
+        Session::begin(scene, machines, false)
+    }
+
+    /// The usual one with somebody at the keyboard.
+    pub(crate) fn at_terminal() -> Session {
+        Session::begin(SCENE, &MACHINES, true)
+    }
+
+    fn begin(scene: &str, machines: &[(&str, &str)], terminal: bool) -> Session {
+        let start =
+            scene.split("start = \"\"\"\n").nth(1).and_then(|rest| rest.split("\"\"\"").next());
+        let start = start.expect("the scene has a script").to_string();
+        let machine = |(name, address): &(&str, &str)| MachineOptions {
+            name: (*name).into(),
+            address: (*address).into(),
+            has_etcd: name.starts_with("controlplane"),
+        };
+        let options = SessionOptions {
+            profile: "3.7".into(),
+            kubernetes: true,
+            members: 0,
+            machines: machines.iter().map(machine).collect(),
+            ..SessionOptions::default()
+        };
+        let lab =
+            Lab::with_console(options, WorldOptions::new(1), MemberConfig::default(), |mut it| {
+                it.files.insert("/root/start.sh".into(), start.clone().into());
+                Box::new(Host::new(HostOptions { terminal, ..it }))
+            });
+        let mut session = Session(InProcess::new(lab.expect("good options")));
+        session.ok("source start.sh");
+        session
+    }
+
+    /// Exit status and output of a line.
+    pub(crate) fn run(&mut self, line: &str) -> (i32, String) {
+        self.run_on("client", line)
+    }
+
+    /// The same at another machine's console.
+    pub(crate) fn run_on(&mut self, machine: &str, line: &str) -> (i32, String) {
+        let until = self.now() + 600_000_000;
+        self.0.exec_on(machine, line, until).unwrap_or_else(|| panic!("it does not end: {line}"))
+    }
+
+    pub(crate) fn now(&self) -> u64 {
+        self.0.lab().now()
+    }
+
+    /// Enters lines one after the other, each of which may be for the program that runs, and gives what was shown.
+    pub(crate) fn enter(&mut self, lines: &[&str]) -> String {
+        self.0.take_events();
+        for line in lines {
+            let _ = self.0.lab_mut().exec("client", line).expect("the console");
+            let now = self.now();
+            self.0.run_until(now + 1_000_000);
+        }
+        let shown = self.0.take_events().into_iter().filter_map(|event| match event {
+            LabEvent::Output { text, .. } => Some(text),
+            _ => None,
+        });
+        shown.collect()
+    }
+
+    /// What the API servers have written, one after the other.
+    pub(crate) fn writes(&self) -> Vec<WriteView> {
+        let told = self.0.lab().ask_kubernetes(&frame::encode(&KubeAsk::Server));
+        let of_server = |told: &Vec<u8>| match frame::decode(told) {
+            Ok(KubeTold::Server(view)) => view.writes,
+            _ => Vec::new(),
+        };
+        told.iter().flat_map(of_server).collect()
+    }
+
+    /// The output of a line that must go well.
+    pub(crate) fn ok(&mut self, line: &str) -> String {
+        let (status, output) = self.run(line);
+        assert_eq!(status, 0, "{line}: {output}");
+        output
+    }
+
+    /// What a line says, however it ends.
+    pub(crate) fn says(&mut self, line: &str, text: &str) {
+        let (_, output) = self.run(line);
+        assert!(output.contains(text), "{line}: {text} is missing in\n{output}");
+    }
+}
+
+#[test]
+fn etcd_is_a_pod_that_kubectl_reaches_with_certificates() {
+    let mut session = Session::new();
+    let pods = session.ok("kubectl get pods -n kube-system -o name");
+    for name in ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"] {
+        assert!(pods.contains(&format!("pod/{name}-controlplane\n")), "{pods}");
+    }
+    assert_eq!(
+        session.ok("kubectl get nodes -o name"),
+        "node/controlplane\nnode/node01\nnode/node02\n"
+    );
+    let keys = session.ok(&format!("{ETCDCTL} get / --prefix --keys-only"));
+    for key in ["/registry/minions/node01", "/registry/pods/kube-system/etcd-controlplane"] {
+        assert!(keys.contains(&format!("{key}\n")), "{keys}");
+    }
+    // Today's image has no shell, and the server takes nobody without a certificate.
+    session.says(
+        "kubectl exec etcd-controlplane -n kube-system -- sh -c ls",
+        "exec: \"sh\": executable file not found in $PATH",
+    );
+    let plain =
+        "kubectl exec etcd-controlplane -n kube-system -- etcdctl get / --prefix --keys-only";
+    session.says(plain, "context deadline exceeded");
+    session.says(
+        "kubectl logs -n kube-system etcd-controlplane",
+        "\"msg\":\"ready to serve client requests\"",
+    );
+    session.says(
+        "ssh node01 journalctl -u kubelet",
+        "\"Successfully registered node\" node=\"node01\"",
+    );
+    session.says("kubectl get csr", "Approved,Issued");
+    // What the server has of a static pod can go; the kubelet shows it again.
+    session.ok("kubectl delete pod etcd-controlplane -n kube-system; sleep 5");
+    session.ok("kubectl wait --for=condition=Ready pod/etcd-controlplane -n kube-system");
+}
+
+#[test]
+fn a_shell_in_a_container_answers_whoever_types() {
+    let mut session = Session::at_terminal();
+    session.ok("kubectl run box --image=busybox --command -- sleep 1d");
+    session.ok("kubectl wait --for=condition=Ready pod/box");
+    let shown = session.enter(&["kubectl exec -it box -- sh", "echo $((6 * 7))", "exit 3"]);
+    assert_eq!(shown, "sh-5.2# 42\nsh-5.2# exit\ncommand terminated with exit code 3\n");
+    assert_eq!(session.enter(&["echo $?"]), "3\n");
+}
+
+#[test]
+fn what_a_container_writes_is_followed_to_its_end() {
+    let mut session = Session::new();
+    session.ok("kubectl run count --image=busybox --restart=Never --command -- \
+                sh -c 'sleep 4; for i in 1 2 3; do echo line $i; sleep 1; done'; sleep 2");
+    for follow in ["attach count --quiet", "logs -f count"] {
+        session.ok(&format!("kubectl {follow} > '{follow}' &"));
+    }
+    session.ok("sleep 10");
+    for follow in ["attach count --quiet", "logs -f count"] {
+        assert_eq!(session.ok(&format!("cat '{follow}'")), "line 1\nline 2\nline 3\n", "{follow}");
+    }
+}
+
+#[test]
+fn what_others_find_the_api_server_by_comes_back() {
+    let mut session = Session::new();
+    let own = "kubectl get lease -n kube-system -l apiserver.kubernetes.io/identity -o name";
+    let lease = session.ok(own);
+    assert!(lease.contains("apiserver-"), "{lease}");
+    session.ok("kubectl delete svc kubernetes; sleep 11");
+    assert!(session.ok("kubectl get svc kubernetes").contains("10.96.0.1"));
+    session.ok(&format!("kubectl delete -n kube-system {}; sleep 11", lease.trim()));
+    assert_eq!(session.ok(own), lease);
+}
+
+#[test]
+fn what_is_too_large_for_a_map_or_a_secret_is_refused() {
+    let mut session = Session::new();
+    session.ok("head -c 1048577 /dev/zero | tr '\\0' a > large");
+    session.says(
+        "kubectl create configmap a --from-file=large",
+        "ConfigMap \"a\" is invalid: []: Too long: may not be more than 1048576 bytes",
+    );
+    session.says(
+        "kubectl create secret generic a --from-file=large",
+        "Secret \"a\" is invalid: data: Too long: may not be more than 1048576 bytes",
+    );
+    session.ok("head -c 1048576 large > most; kubectl create configmap a --from-file=most");
+}
+
+#[test]
+fn a_broken_api_server_is_found_with_crictl_and_mended() {
+    let mut session = Session::new();
+    session.ok(&format!(
+        "sed -i 's/127.0.0.1:2379/127.0.0.1:2399/' {MANIFESTS}/kube-apiserver.yaml; sleep 60"
+    ));
+    assert_ne!(session.run("kubectl get nodes").0, 0);
+    session.says("crictl ps -a --name kube-apiserver", "Exited");
+    let last = "crictl logs $(crictl ps -a --name kube-apiserver --state exited -q | head -1)";
+    session.says(last, "dial tcp 127.0.0.1:2399: connect: connection refused");
+    session.ok(&format!(
+        "sed -i 's/127.0.0.1:2399/127.0.0.1:2379/' {MANIFESTS}/kube-apiserver.yaml; sleep 30"
+    ));
+    session.ok("kubectl wait --for=condition=Ready nodes --all");
+    // A manifest that is none stops what it was with the next look at the whole folder, and the kubelet says why.
+    session.ok(&format!("cp {MANIFESTS}/kube-scheduler.yaml .; echo ' x: [' >> {MANIFESTS}/kube-scheduler.yaml; sleep 25"));
+    session.says("journalctl -u kubelet", "Could not process manifest file");
+    session.says("crictl ps --name kube-scheduler -q | wc -l", "0");
+    session.ok(&format!("cp kube-scheduler.yaml {MANIFESTS}/; sleep 5"));
+    session.says("crictl ps --name kube-scheduler -q | wc -l", "1");
+}
+
+#[test]
+fn a_forgotten_backup_takes_back_what_was_changed() {
+    let mut session = Session::new();
+    let manifest = format!("{MANIFESTS}/kube-scheduler.yaml");
+    // Whatever its name ends with, it is a manifest of the same pod.
+    session.ok(&format!("cp {manifest} {manifest}.bak; sleep 30"));
+    session.ok(&format!("sed -i 's/leader-elect=true/leader-elect=false/' {manifest}"));
+    let told = "sleep 5; kubectl get pod -n kube-system kube-scheduler-controlplane -o yaml | grep leader-elect";
+    session.says(told, "leader-elect=false");
+    session.says(&format!("sleep 20; {told}"), "leader-elect=true");
+    session.ok(&format!("rm {manifest}.bak; sleep 25"));
+    session.says(told, "leader-elect=false");
+    session.says("crictl ps --name kube-scheduler -q | wc -l", "1");
+}
+
+#[test]
+fn a_container_is_called_as_its_pod_unless_it_has_the_machines_network() {
+    let mut session = Session::new();
+    session.ok("kubectl run box --image=busybox -- sleep 1000");
+    session.ok("kubectl wait --for=condition=Ready pod/box --timeout=60s");
+    assert_eq!(session.ok("kubectl exec box -- hostname"), "box\n");
+    assert_eq!(session.ok("kubectl exec box -- sh -c 'echo $HOSTNAME'"), "box\n");
+    let holder =
+        "kubectl get lease -n kube-system kube-scheduler -o jsonpath={.spec.holderIdentity}";
+    session.says(holder, "controlplane_");
+    assert!(!session.ok(holder).contains("kube-scheduler"));
+}
+
+#[test]
+fn a_snapshot_brings_back_a_deleted_namespace_once_the_manifest_names_its_folder() {
+    let mut session = Session::new();
+    session.ok("kubectl create namespace shop; kubectl create deployment web --image=nginx -n shop; sleep 5");
+    session.ok(&format!("{ETCDCTL} snapshot save /var/lib/etcd/yesterday.db"));
+    session.ok("mv /var/lib/etcd/yesterday.db . && kubectl delete namespace shop");
+    session.says("kubectl get namespace shop", "namespaces \"shop\" not found");
+    session.ok(
+        "etcdutl snapshot restore yesterday.db --data-dir /var/lib/etcd-restored --bump-revision 1000000000 \
+         --mark-compacted",
+    );
+    // Nobody else may look into it.
+    session.says("stat -c %a /var/lib/etcd-restored", "700");
+    // The container keeps its own path; only what is mounted there is another.
+    session.ok(&format!("sed -i 's#path: /var/lib/etcd$#path: /var/lib/etcd-restored#' {MANIFESTS}/etcd.yaml; sleep 60"));
+    session.ok("kubectl wait --for=condition=Available deployment/web -n shop --timeout=60s");
+    let revision =
+        session.ok(&format!("{ETCDCTL} get / --prefix --limit 1 -w json | jq .header.revision"));
+    assert!(revision.trim().parse::<u64>().is_ok_and(|it| it > 1_000_000_000), "{revision}");
+}

@@ -1,0 +1,57 @@
+//! The page knows nothing of the lab's list of profiles, yet has the same one; and the switch between them.
+
+use host::{Host, HostOptions};
+use lab::{InProcess, Lab, LabEvent, SessionOptions, WorldOptions};
+use proto::Profile;
+
+#[test]
+fn the_page_offers_the_profiles_that_there_are() {
+    assert_eq!(frame::PROFILES, Profile::ALL.map(Profile::minor_version));
+    let compared = Profile::ALL.into_iter().filter(|profile| profile.is_compared());
+    let compared: Vec<_> = compared.map(Profile::minor_version).collect();
+    assert_eq!(compared, frame::PROFILES_COMPARED);
+}
+
+/// Runs `lab profile WORD`: status, output, and the profile of the session that is wanted.
+fn ask(terminal: bool, word: &str) -> (i32, String, Option<String>) {
+    let options = SessionOptions::default();
+    let world = WorldOptions::new(options.seed);
+    let lab = Lab::with_console(options, world, Default::default(), |options| {
+        Box::new(Host::new(HostOptions { terminal, ..options }))
+    });
+    let mut session = InProcess::new(lab.expect("good options"));
+    session.run_to_first_leader(60_000_000).expect("somebody leads");
+    let until = session.lab().now() + 60_000_000;
+    let line = format!("lab profile {word}");
+    let exec = session.lab_mut().exec("client", &line).expect("there is a client");
+    let mut wanted = None;
+    loop {
+        for event in session.take_events() {
+            match event {
+                LabEvent::Profile { profile } => wanted = Some(profile),
+                LabEvent::Done { exec: of, code, output, .. } if of == exec => {
+                    return (code, output, wanted);
+                }
+                _ => {}
+            }
+        }
+        assert!(session.run_window(until), "still running: {line}");
+    }
+}
+
+#[test]
+fn lab_profile_asks_for_a_session_of_that_release_only_at_a_terminal() {
+    let (code, output, wanted) = ask(true, "3.5");
+    assert_eq!((code, wanted.as_deref()), (0, Some("3.5")), "{output}");
+    let (code, output, wanted) = ask(false, "3.5");
+    assert_eq!((code, wanted), (1, None));
+    assert!(output.contains("etcd-lab sh --profile 3.5"), "{output}");
+    for word in ["", "3.4", "9.9", "3.5 3.6"] {
+        let (code, output, wanted) = ask(true, word);
+        assert_eq!(
+            (code, wanted),
+            (i32::from(!word.is_empty() && word != "3.4"), None),
+            "{output}"
+        );
+    }
+}

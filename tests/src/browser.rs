@@ -12,13 +12,12 @@ use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 use site::Server;
-use thirtyfour::prelude::*;
-pub use thirtyfour::{Key, TypingData};
-use tokio::runtime::{Builder, Runtime};
 use xtask::check::DIST_VARIABLE;
 use xtask::suite::STOP_VARIABLE;
 
 use crate::driver::{Bounds, Driver, Motion, capabilities};
+use crate::webdriver::Session;
+pub use crate::webdriver::{Key, TypingData};
 
 /// How long a command, a script or a wait may take, in wall time.
 pub const PATIENCE: Duration = Duration::from_secs(60);
@@ -54,9 +53,9 @@ pub fn dist() -> Option<PathBuf> {
         Some(dir) if dir.join("index.html").is_file() => Some(dir),
         Some(dir) => panic!("{DIST_VARIABLE} names {}, which holds no page", dir.display()),
         None => {
-            eprintln!(
-                "skipped: {DIST_VARIABLE} does not name a built page (cargo xtask test does)"
-            );
+            test_support::skip(format_args!(
+                "{DIST_VARIABLE} does not name a built page (cargo xtask test does)"
+            ));
             None
         }
     }
@@ -89,8 +88,7 @@ impl Looks {
 
 /// A browser, the server it talks to, and everything that must end with them.
 pub struct Lab {
-    runtime: Runtime,
-    web: Option<WebDriver>,
+    web: Session,
     driver: Driver,
     page: Page,
     profile: PathBuf,
@@ -132,11 +130,11 @@ impl Lab {
         let page = page();
         let profile = fresh_profile();
         let driver = Driver::start(&profile);
-        let runtime = Builder::new_current_thread().enable_all().build().expect("a runtime");
-        let connect = WebDriver::new(driver.url(), capabilities(motion, bounds));
-        let web = runtime.block_on(connect).expect("a browser session");
-        let lab = Lab { runtime, web: Some(web), driver, page, profile, _turn: turn };
-        lab.wait(lab.web().set_script_timeout(SCRIPT_TIMEOUT), "script timeout");
+        let web = Session::start(&driver.url(), &capabilities(motion, bounds));
+        let lab = Lab { web: web.expect("a browser session"), driver, page, profile, _turn: turn };
+        let timeouts =
+            json!({"script": SCRIPT_TIMEOUT.as_millis(), "pageLoad": PATIENCE.as_millis()});
+        or_fail(lab.web.post("/timeouts", timeouts), "set timeouts");
         lab
     }
 
@@ -150,7 +148,7 @@ impl Lab {
 
     /// The browser's first process, from which the others descend.
     pub fn process_id(&self) -> Option<u64> {
-        self.web().capabilities().get("goog:processID").and_then(Value::as_u64)
+        self.web.capabilities["goog:processID"].as_u64()
     }
 
     /// Names of the files that the browser has asked the server for, in order.
@@ -171,7 +169,10 @@ impl Lab {
 
     /// Opens the page without waiting for a cluster.
     pub fn goto(&self, query: &str) {
-        self.wait(self.web().goto(format!("{}{query}", self.url())), "open the page");
+        or_fail(
+            self.web.post("/url", json!({"url": format!("{}{query}", self.url())})),
+            "open the page",
+        );
     }
 
     /// A console line through the page API, on the visible host: exit code and merged output.
@@ -223,7 +224,7 @@ impl Lab {
 
     /// Runs statements in the page; `return` gives the value.
     pub fn eval(&self, script: &str) -> Value {
-        self.wait(self.web().execute(script, vec![]), script).json().clone()
+        or_fail(self.web.post("/execute/sync", json!({"script": script, "args": []})), script)
     }
 
     /// Awaits an expression in the page, with `args`; panics when it rejects or takes too long.
@@ -244,37 +245,41 @@ impl Lab {
                (value) => end({{value: value ?? null}}), (error) => end({{error: String(error)}}));",
             PATIENCE.as_millis()
         );
-        let answer = self.wait(self.web().execute_async(script, args), expression);
-        match answer.json()["error"].as_str() {
+        let answer = or_fail(
+            self.web.post("/execute/async", json!({"script": script, "args": args})),
+            expression,
+        );
+        match answer["error"].as_str() {
             Some(error) => Err(error.to_owned()),
-            None => Ok(answer.json()["value"].clone()),
+            None => Ok(answer["value"].clone()),
         }
     }
 
     /// Types into whatever has the focus, as a person does. [`Key`]s may be mixed in by `+`.
     pub fn type_keys(&self, keys: impl Into<TypingData>) {
-        self.wait(self.web().action_chain().send_keys(keys).perform(), "type");
+        or_fail(self.web.press(None, &keys.into()), "type");
     }
 
     /// Presses a key while a modifier is held down.
     pub fn chord(&self, modifier: Key, key: &str) {
-        let chain = self.web().action_chain().key_down(modifier.clone()).send_keys(key);
-        self.wait(chain.key_up(modifier).perform(), "type a chord");
+        or_fail(self.web.press(Some(modifier), &key.into()), "type a chord");
     }
 
     /// Clicks the first element that the CSS selector finds.
     pub fn click(&self, css: &str) {
-        self.wait(self.element(css).click(), css);
+        or_fail(self.web.post(&format!("{}/click", self.element(css)), json!({})), css);
     }
 
     /// The visible text of the first element that the CSS selector finds.
     pub fn text(&self, css: &str) -> String {
-        self.wait(self.element(css).text(), css)
+        let text = or_fail(self.web.get(&format!("{}/text", self.element(css))), css);
+        text.as_str().expect("a string").to_owned()
     }
 
     /// An attribute of the first element that the CSS selector finds.
     pub fn attribute(&self, css: &str, name: &str) -> Option<String> {
-        self.wait(self.element(css).attr(name), css)
+        let path = format!("{}/attribute/{name}", self.element(css));
+        or_fail(self.web.get(&path), css).as_str().map(str::to_owned)
     }
 
     /// How many elements the CSS selector finds.
@@ -292,18 +297,28 @@ impl Lab {
 
     /// Calls a method of the browser's own debugging protocol.
     pub fn cdp(&self, method: &str, parameters: Value) -> Value {
-        self.wait(self.web().cdp().send_raw(method, parameters), method)
+        or_fail(
+            self.web.post("/goog/cdp/execute", json!({"cmd": method, "params": parameters})),
+            method,
+        )
     }
 
     /// Writes a PNG of the viewport.
     pub fn screenshot(&self, path: &Path) {
-        self.wait(self.web().screenshot(path), "screenshot");
+        let base64 = or_fail(self.web.get("/screenshot"), "screenshot");
+        let png = base64.as_str().and_then(proto::base64::decode_padded);
+        fs::write(path, png.expect("a PNG in base64")).expect("a writable path");
     }
 
     /// What the browser's console has said since the last call, errors and policy violations included.
     pub fn log(&self) -> Vec<String> {
-        let entries = self.wait(self.web().browser_log(), "browser log");
-        entries.into_iter().map(|entry| format!("{} {}", entry.level, entry.message)).collect()
+        let entries = or_fail(self.web.post("/se/log", json!({"type": "browser"})), "browser log");
+        let line = |entry: &Value| {
+            [&entry["level"], &entry["message"]]
+                .map(|field| field.as_str().expect("a string"))
+                .join(" ")
+        };
+        entries.as_array().expect("a list").iter().map(line).collect()
     }
 
     /// Addresses that the page has fetched from anywhere but its own server.
@@ -329,32 +344,21 @@ impl Lab {
         assert!(foreign.is_empty(), "foreign requests: {foreign:?}");
     }
 
-    fn element(&self, css: &str) -> WebElement {
+    fn element(&self, css: &str) -> String {
         // What an earlier click brings up may take the page a moment.
         self.until(&format!("`{css}`"), || self.count(css) > 0);
-        self.wait(self.web().find(By::Css(css)), css)
+        or_fail(self.web.find(css), css)
     }
+}
 
-    fn web(&self) -> &WebDriver {
-        self.web.as_ref().expect("taken only when the lab is dropped")
-    }
-
-    fn wait<T>(&self, work: impl Future<Output = WebDriverResult<T>>, what: &str) -> T {
-        match self.runtime.block_on(work) {
-            Ok(value) => value,
-            Err(error) => panic!("the browser failed at `{what}`: {error}"),
-        }
-    }
+fn or_fail<T>(result: Result<T, String>, action: &str) -> T {
+    result.unwrap_or_else(|error| panic!("the browser failed at `{action}`: {error}"))
 }
 
 impl Drop for Lab {
     fn drop(&mut self) {
-        let browser = self.process_id();
-        if let Some(web) = self.web.take() {
-            let quit = self.runtime.block_on(web.quit());
-            if let (Err(_), Some(pid)) = (quit, browser) {
-                self.driver.kill(pid);
-            }
+        if let (Err(_), Some(pid)) = (self.web.quit(), self.process_id()) {
+            self.driver.kill(pid);
         }
         let _ = fs::remove_dir_all(&self.profile);
     }

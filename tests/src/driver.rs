@@ -4,14 +4,12 @@ use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
-use serde_json::{Map, json};
-use thirtyfour::Capabilities;
+use serde_json::{Value, json};
 use xtask::browser;
 
-/// What Chromium needs to run headless, quietly, as root in a container, and without the network.
-const FLAGS: [&str; 10] = [
+/// What Chromium needs to run headless, quietly and without the network.
+const FLAGS: [&str; 9] = [
     "--headless",
-    "--no-sandbox",
     "--disable-gpu",
     "--disable-quic",
     "--no-first-run",
@@ -110,8 +108,12 @@ impl Drop for Driver {
 ///
 /// No profile is named: the driver makes a fresh one, and waits in vain for a headless shell that has
 /// another.
-pub(crate) fn capabilities(motion: Motion, bounds: Bounds) -> Capabilities {
+pub(crate) fn capabilities(motion: Motion, bounds: Bounds) -> Value {
     let mut args: Vec<String> = FLAGS.map(str::to_owned).to_vec();
+    // Chromium refuses to start as root with its sandbox on.
+    if xtask::process::is_root() {
+        args.push("--no-sandbox".into());
+    }
     if bounds == Bounds::Compared {
         args.push("--disable-features=WebAssemblyTrapHandler".into());
     }
@@ -119,12 +121,11 @@ pub(crate) fn capabilities(motion: Motion, bounds: Bounds) -> Capabilities {
         args.push("--force-prefers-reduced-motion".into());
     }
     args.push("--window-size=1366,768".into());
-    let mut map = Map::new();
-    map.insert("browserName".into(), json!("chrome"));
-    map.insert("goog:loggingPrefs".into(), json!({"browser": "ALL"}));
-    let options = json!({"binary": browser::browser(), "args": args});
-    map.insert("goog:chromeOptions".into(), options);
-    Capabilities::from(map)
+    json!({
+        "browserName": "chrome",
+        "goog:loggingPrefs": {"browser": "ALL"},
+        "goog:chromeOptions": {"binary": browser::browser(), "args": args},
+    })
 }
 
 #[cfg(test)]

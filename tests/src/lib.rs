@@ -7,3 +7,4 @@ pub mod part;
 pub mod person;
 pub mod plan;
 pub mod recordings;
+mod webdriver;

@@ -16,7 +16,7 @@ const LEFT_OUT: [&str; 1] = ["label-content-name-mismatch"];
 /// axe-core's script, or none (with one line that says so) outside `cargo xtask test`.
 fn axe() -> Option<String> {
     let Some(path) = std::env::var_os(xtask::axe::VARIABLE) else {
-        eprintln!("skipped: {} does not name axe-core", xtask::axe::VARIABLE);
+        test_support::skip(format_args!("{} does not name axe-core", xtask::axe::VARIABLE));
         return None;
     };
     Some(std::fs::read_to_string(path).expect("axe-core can be read"))

@@ -1,5 +1,5 @@
-//! Recordings of real etcd 3.4.23 and 3.5.1, and of kubectl 1.37.2, replayed in a lab of their own: every command
-//! must answer as it did.
+//! Recordings of real etcd 3.4 to 3.7 and of kubectl 1.37.2, each replayed in a fresh lab: every
+//! command must answer as it did.
 //!
 //! They lie under `tests/conformance/PROFILE/THEME/`, those of kubectl under `kube`; `known-differences.txt` names the cases that
 //! differ for a reason that stays. `etcd-lab conform` runs the same code over any other recordings.
@@ -37,12 +37,22 @@ fn check(folder: &str, profile: &str, recordings_min: usize, commands_min: usize
 
 #[test]
 fn recorded_commands_answer_as_etcd_3_4_did() {
-    check("3.4", "3.4", 83, 1770);
+    check("3.4", "3.4", 93, 1900);
 }
 
 #[test]
 fn recorded_commands_answer_as_etcd_3_5_did() {
-    check("3.5", "3.5", 81, 1730);
+    check("3.5", "3.5", 90, 1850);
+}
+
+#[test]
+fn recorded_commands_answer_as_etcd_3_6_did() {
+    check("3.6", "3.6", 73, 1300);
+}
+
+#[test]
+fn recorded_commands_answer_as_etcd_3_7_did() {
+    check("3.7", "3.7", 73, 1300);
 }
 
 #[test]

@@ -14,7 +14,9 @@ use etcd_lab_tests::person::{enter, enter_ok, leader};
 fn installed(variable: &str) -> Option<PathBuf> {
     let program = std::env::var_os(variable).map(PathBuf::from);
     if program.is_none() {
-        eprintln!("skipped: {variable} names no installed program (cargo xtask soak install does)");
+        test_support::skip(format_args!(
+            "{variable} names no installed program (cargo xtask soak install does)"
+        ));
     }
     program
 }

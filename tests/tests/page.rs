@@ -207,7 +207,7 @@ fn the_page_s_second_module_comes_with_the_cluster_and_is_asked_for_until_it_is_
     let Some(dist) = dist() else { return };
     let page = Lacking::of(&dist, "later-");
     if !page.names.iter().any(|name| name.ends_with(".wasm")) {
-        return eprintln!("skipped: only the page of visitors has a second module");
+        return test_support::skip("only the page of visitors has a second module");
     }
     let lab = Lab::on(page.dir.clone());
     lab.open("");

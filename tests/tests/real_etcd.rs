@@ -75,7 +75,7 @@ impl Real {
     /// `None`, with one line, where there is no etcd.
     fn start() -> Option<Real> {
         let Some(program) = find_etcd() else {
-            eprintln!("skipped: no etcd is installed (Debian: etcd-server)");
+            test_support::skip("no etcd is installed (Debian: etcd-server)");
             return None;
         };
         let runtime = tokio::runtime::Builder::new_current_thread()
@@ -88,7 +88,7 @@ impl Real {
             runtime.block_on(RealCluster::start(&program, 1, &flags)).expect("etcd starts");
         let minor = cluster.version().rsplit_once('.').map_or("", |(minor, _)| minor);
         let Some(profile) = Profile::parse(minor) else {
-            eprintln!("skipped: there is no profile for etcd {}", cluster.version());
+            test_support::skip(format_args!("there is no profile for etcd {}", cluster.version()));
             return None;
         };
         let connection = runtime

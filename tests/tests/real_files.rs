@@ -68,7 +68,7 @@ impl Bench {
     /// `None`, with one line, where there is no etcd.
     fn new() -> Option<Bench> {
         let Some(program) = find_etcd() else {
-            eprintln!("skipped: no etcd is installed (Debian: etcd-server)");
+            test_support::skip("no etcd is installed (Debian: etcd-server)");
             return None;
         };
         let version = Command::new(&program).arg("--version").output().expect("a version");
@@ -76,7 +76,7 @@ impl Bench {
         let release = version.lines().next().and_then(|line| line.rsplit(' ').next());
         let minor = release.and_then(|text| text.rsplit_once('.')).map_or("", |(minor, _)| minor);
         let Some(profile) = Profile::parse(minor) else {
-            eprintln!("skipped: there is no profile for this etcd: {version}");
+            test_support::skip(format_args!("there is no profile for this etcd: {version}"));
             return None;
         };
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
@@ -204,7 +204,7 @@ fn a_directory_of_a_real_member_starts_ours() {
 fn a_snapshot_of_ours_is_taken_by_real_etcdctl_and_etcd() {
     let Some(bench) = Bench::new() else { return };
     if !bench.program.with_file_name("etcdctl").is_file() {
-        eprintln!("skipped: no etcdctl lies beside etcd (Debian: etcd-client)");
+        test_support::skip("no etcdctl lies beside etcd (Debian: etcd-client)");
         return;
     }
     let mut ours = Solo::start(config(bench.profile), Files::new());
@@ -246,7 +246,7 @@ fn a_snapshot_of_ours_is_taken_by_real_etcdctl_and_etcd() {
 fn a_snapshot_of_a_real_member_goes_through_our_etcdctl_and_starts_ours() {
     let Some(bench) = Bench::new() else { return };
     if !bench.program.with_file_name("etcdctl").is_file() {
-        eprintln!("skipped: no etcdctl lies beside etcd (Debian: etcd-client)");
+        test_support::skip("no etcdctl lies beside etcd (Debian: etcd-client)");
         return;
     }
     let mut real = bench.real(&bench.dir.join("real"), &[]);

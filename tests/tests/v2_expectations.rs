@@ -1,9 +1,6 @@
 //! What etcd's authors expect of the v2 tool on a cluster of three, read in place: each line of the
 //! table is a session of its own. A member stops as `lab stop` stops it.
 
-use std::fs;
-use std::path::Path;
-
 use lab::{InProcess, Lab, SessionOptions};
 use serde_json::Value;
 
@@ -76,12 +73,7 @@ fn play(case: &Value) -> (usize, Vec<String>) {
 
 #[test]
 fn the_v2_tool_does_what_etcd_s_own_tests_expect() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR"))
-        .join("../../shared/external/etcdctl/ctl_v2_expectations.jsonl");
-    let Ok(text) = fs::read_to_string(path) else {
-        println!("skipped: the tables are not beside the workspace");
-        return;
-    };
+    let Some(text) = test_support::external("etcdctl/ctl_v2_expectations.jsonl") else { return };
     let rows = text.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
     let (mut cases, mut steps, mut wrong) = (0, 0, Vec::new());
     for case in rows.filter(|row| row.get("steps").is_some()) {

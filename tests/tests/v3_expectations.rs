@@ -3,8 +3,6 @@
 //! go on is ended after two seconds.
 
 use std::collections::BTreeMap;
-use std::fs;
-use std::path::Path;
 
 use lab::{InProcess, Lab, SessionOptions};
 use serde_json::Value;
@@ -251,12 +249,7 @@ impl Play {
 
 #[test]
 fn the_v3_tool_does_what_etcd_s_own_tests_expect() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR"))
-        .join("../../shared/external/etcdctl/ctl_v3_expectations.jsonl");
-    let Ok(text) = fs::read_to_string(path) else {
-        println!("skipped: the tables are not beside the workspace");
-        return;
-    };
+    let Some(text) = test_support::external("etcdctl/ctl_v3_expectations.jsonl") else { return };
     let rows = text.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
     let rows: Vec<Value> = rows.filter(|row| row.get("steps").is_some()).collect();
     let mut wrong = Vec::new();

@@ -190,7 +190,7 @@ impl Lab {
             std::env::split_paths(&path).any(|dir: PathBuf| dir.join(program).is_file())
         };
         if !there("etcd") || !there("etcdctl") {
-            eprintln!("skipped: no etcd is installed (Debian: etcd-server, etcd-client)");
+            test_support::skip("no etcd is installed (Debian: etcd-server, etcd-client)");
             return None;
         }
         let dir = std::env::temp_dir().join(format!("etcd-lab-bolt-{}-{name}", std::process::id()));

@@ -2,12 +2,9 @@
 //! `etcdctl` line, alone, in simple pipes or with a here-document, must give the recorded output and
 //! status.
 
-#![allow(clippy::disallowed_methods)] // a test reads its tables from real files
 #![allow(clippy::unwrap_used)]
 
 use std::collections::BTreeMap;
-use std::fs;
-use std::path::{Path, PathBuf};
 
 use etcdctl::memory::Memory;
 use proto::Profile;
@@ -46,24 +43,13 @@ const CASES: &[&str] = &[
     "v3-watch/history",
 ];
 
-fn corpus(name: &str) -> Option<PathBuf> {
-    let root =
-        Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../../shared/conformance").join(name);
-    if root.is_dir() {
-        return Some(root);
-    }
-    println!("skipped: the conformance corpus is not beside the workspace");
-    None
-}
-
 #[test]
 fn plain_lines_of_the_recordings_give_the_recorded_output() {
-    for (profile, name) in [(Profile::V3_4, "public"), (Profile::V3_5, "public-3.5")] {
-        let Some(root) = corpus(name) else { return };
+    for (profile, name) in [(Profile::V3_4, "3.4"), (Profile::V3_5, "3.5")] {
         let (mut ran, mut all) = (0, 0);
         let mut failures = Vec::new();
         for case in CASES {
-            let text = fs::read_to_string(root.join(format!("{case}.trycmd"))).unwrap();
+            let text = test_support::recording(&format!("conformance/{name}/{case}.trycmd"));
             let mut console = Console::new(profile, &text);
             for step in steps(&text) {
                 all += 1;

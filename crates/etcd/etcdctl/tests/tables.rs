@@ -1,7 +1,6 @@
 //! Tables by others: how lines are read, and that the flags of `get` and `del` become the right
 //! requests. The store is the scripted member's.
 
-#![allow(clippy::disallowed_methods)] // a test reads its tables from real files
 #![allow(clippy::unwrap_used)]
 
 use etcdctl::lines::{Options, Wanted, from_command_line, from_line, words as words_of};
@@ -12,11 +11,7 @@ use serde_json::{Value, json};
 use crate::cluster::Member;
 
 fn table(name: &str) -> Vec<Value> {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../../shared/external/etcdctl/");
-    let Ok(text) = std::fs::read_to_string(format!("{path}{name}")) else {
-        println!("skipped: ../shared/external/etcdctl/{name} is not there");
-        return Vec::new();
-    };
+    let text = test_support::external(&format!("etcdctl/{name}")).unwrap_or_default();
     text.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
 }
 

@@ -162,7 +162,7 @@ fn openssl_opens_and_verifies_what_the_lab_makes() {
     std::fs::create_dir_all(&dir).unwrap();
     let openssl = |args: &[&str]| Command::new("openssl").args(args).current_dir(&dir).output();
     if openssl(&["version"]).is_err() {
-        println!("skipped: there is no openssl here");
+        test_support::skip("there is no openssl here");
         return;
     }
     let (ca, _) = alice();

@@ -1,7 +1,5 @@
 //! Bytes that real API servers wrote, both ways.
 
-#![allow(clippy::disallowed_methods)] // a test reads its tables from real files
-
 use std::collections::BTreeMap;
 use std::io::Write;
 use std::process::{Command, Stdio};
@@ -13,9 +11,8 @@ use proptest::sample::Index;
 use proto::base64::decode_padded;
 use serde_json::{Value, json};
 
-/// All that a whole control plane has stored; it lies beside the repository and may be missing.
-const MEASURED: &str =
-    concat!(env!("CARGO_MANIFEST_DIR"), "/../../../../shared/external/registry-dump.jsonl");
+/// Every key and value that a real control plane stored.
+const MEASURED: &str = "data/registry-dump.jsonl";
 
 /// Keys and values, a pair a line.
 fn rows(text: &str) -> Vec<(String, Vec<u8>)> {
@@ -59,10 +56,7 @@ fn a_value_of_each_sort_comes_back_byte_for_byte() {
 
 #[test]
 fn all_measured_values_come_back_byte_for_byte() {
-    match std::fs::read_to_string(MEASURED) {
-        Ok(text) => assert_eq!(round_trips(rows(&text)), (464, 24)),
-        Err(_) => println!("skipped: ../shared/external/registry-dump.jsonl is not there"),
-    }
+    assert_eq!(round_trips(rows(&test_support::recording(MEASURED))), (464, 24));
 }
 
 #[test]
@@ -156,9 +150,9 @@ fn the_real_auger_reads_and_writes_the_same() {
         Some(child.wait_with_output().ok()?.stdout)
     };
     if auger("version", b"").is_none() {
-        return println!("skipped: there is no auger in the path to compare with");
+        return test_support::skip("there is no auger in the path to compare with");
     }
-    let all = std::fs::read_to_string(MEASURED).unwrap_or_default();
+    let all = test_support::recording(MEASURED);
     let rows = rows(include_str!("data/stored.jsonl")).into_iter().chain(rows(&all));
     let mut compared = 0;
     // What is JSON goes through it as it is, and 1.37 has added a status to CSINodes.

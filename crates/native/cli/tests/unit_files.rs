@@ -5,7 +5,7 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-const SKIPPED: &str = "skipped: there is no systemd-analyze on this machine to compare with";
+const SKIPPED: &str = "there is no systemd-analyze on this machine to compare with";
 
 /// What `systemd-analyze verify` says of a unit file; None where there is none.
 fn verify(name: &str, text: &str) -> Option<Vec<String>> {
@@ -53,7 +53,7 @@ fn solved(manifest: &str) -> String {
 #[test]
 fn unit_files_that_are_written_here_pass_the_real_reader() {
     if verify("x.service", "[Service]\nExecStart=/bin/true\n").is_none() {
-        println!("{SKIPPED}");
+        test_support::skip(SKIPPED);
         return;
     }
     let own = "\ncd /etc/systemd/system; echo '== here'; cat etcd.service 2>/dev/null\n\
@@ -107,7 +107,7 @@ fn what_the_real_reader_complains_about_is_told_here() {
     for (at, text) in ODD.iter().enumerate() {
         let name = format!("odd-{at}.service");
         let Some(mut real) = verify(&name, text) else {
-            println!("{SKIPPED}");
+            test_support::skip(SKIPPED);
             return;
         };
         // Those are systemctl's words.

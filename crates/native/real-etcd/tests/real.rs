@@ -12,7 +12,7 @@ use real_etcd::{Connection, RealCluster, find_etcd};
 #[tokio::test(flavor = "current_thread")]
 async fn calls_streams_and_errors_of_a_real_member_are_understood() {
     let Some(program) = find_etcd() else {
-        eprintln!("skipped: no etcd is installed (Debian: etcd-server)");
+        test_support::skip("no etcd is installed (Debian: etcd-server)");
         return;
     };
     let cluster = RealCluster::start(&program, 1, &[]).await.expect("it starts");

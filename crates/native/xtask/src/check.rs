@@ -8,11 +8,12 @@ use std::path::Path;
 use std::process::Command;
 use std::time::Instant;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, bail};
 
 use crate::page::{Purpose, build};
 use crate::process::{apt_install, cargo, exists, may_apt, output, run, step, step_times};
-use crate::workspace::Workspace;
+use crate::suite::{CROSS_CRATE, Selection};
+use crate::workspace::{Workspace, crates};
 use crate::{axe, browser, deps, suite, tidy};
 
 /// Tells the browser tests where the built page is; without it they are skipped.
@@ -36,35 +37,54 @@ pub const NOT_NATIVE: [&str; 6] =
 /// What it makes is committed with its sums, which `tidy` compares; it is tried in `cargo xtask soak`.
 pub const GENERATOR: &str = "codegen";
 
-/// Runs every step.
+/// Runs every check of the workspace or, given a name, those of one crate.
 ///
 /// # Errors
-/// The first step that fails.
-pub fn test(workspace: &Workspace) -> Result<()> {
+/// The first step that fails, or an unknown crate.
+pub fn test(workspace: &Workspace, only: Option<&str>) -> Result<()> {
     let start = Instant::now();
     let root = &workspace.root;
+    let only = only.map(|name| package_named(root, name)).transpose()?;
     step("tools", || tools(root))?;
-    step("formatting", || run(cargo(root).args(["fmt", "--all", "--check"])))?;
+    let scope = only.as_deref().map_or(vec!["--all"], |name| vec!["--package", name]);
+    step("formatting", || run(cargo(root).args(["fmt", "--check"]).args(&scope)))?;
     step("tidy", || tidy::check(root))?;
-    step("dependencies: licences, sources, bans", || deps::check(root))?;
-    step("browser", browser::ensure)?;
-    step("etcd, to compare with", real_etcd)?;
-    let axe = step("accessibility checker", || axe::find_or_fetch(&workspace.scratch("axe")))?;
-    let page = workspace.scratch("test");
-    build(workspace, Purpose::Test, &page)?;
-    let mut env = vec![
-        (PROPERTY_SEED.0.to_owned(), PROPERTY_SEED.1.to_owned()),
-        (DIST_VARIABLE.to_owned(), page.display().to_string()),
-    ];
-    env.extend(axe.map(|script| (axe::VARIABLE.to_owned(), script.display().to_string())));
-    let tested = step("tests", || {
-        let packages = ["--workspace", "--exclude", GENERATOR];
-        suite::run(workspace, &[&packages, &NOT_NATIVE[..]].concat(), &env)
-    });
+    let everything = [&["--workspace", "--exclude", GENERATOR][..], &NOT_NATIVE].concat();
+    let selection = match only.as_deref() {
+        None => {
+            step("dependencies: licences, sources, bans", || deps::check(root))?;
+            Selection::WithBrowser(&everything)
+        }
+        Some(CROSS_CRATE) => Selection::WithBrowser(&scope),
+        Some(name) => Selection::Package(name),
+    };
+    let mut env = vec![(PROPERTY_SEED.0.to_owned(), PROPERTY_SEED.1.to_owned())];
+    if matches!(selection, Selection::WithBrowser(_)) {
+        step("browser", browser::ensure)?;
+        step("etcd, to compare with", real_etcd)?;
+        let axe = step("accessibility checker", || axe::find_or_fetch(&workspace.scratch("axe")))?;
+        let page = workspace.scratch("test");
+        build(workspace, Purpose::Test, &page)?;
+        env.push((DIST_VARIABLE.to_owned(), page.display().to_string()));
+        env.extend(axe.map(|script| (axe::VARIABLE.to_owned(), script.display().to_string())));
+    }
+    let tested = step("tests", || suite::run(workspace, selection, &env));
     println!("\nThe steps:\n{}", step_times());
     tested?;
     println!("cargo xtask test: passed in {:.0} s", start.elapsed().as_secs_f64());
     Ok(())
+}
+
+/// The package with this name, or in a directory of this name.
+fn package_named(root: &Path, name: &str) -> Result<String> {
+    let crates = crates(root)?;
+    match crates.iter().find(|krate| krate.name == name || krate.dir.ends_with(name)) {
+        Some(krate) if !name.is_empty() => Ok(krate.name.clone()),
+        _ => {
+            let names: Vec<&str> = crates.iter().map(|krate| krate.name.as_str()).collect();
+            bail!("there is no crate `{name}`; the crates are {}", names.join(", "))
+        }
+    }
 }
 
 /// The tests against a real etcd are skipped, in one line, where there is none.
@@ -91,4 +111,21 @@ fn tools(root: &Path) -> Result<()> {
         println!("   {}", version.trim());
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_crate_is_found_by_package_name_or_directory() {
+        let root = Workspace::find().unwrap().root;
+        for (name, package) in
+            [("mvcc", "mvcc"), ("cli", "etcd-lab"), ("crates/os/bash/", "bash"), ("web", "ui")]
+        {
+            assert_eq!(package_named(&root, name).unwrap(), package);
+        }
+        let error = package_named(&root, "shell").unwrap_err().to_string();
+        assert!(error.starts_with("there is no crate `shell`; the crates are "), "{error}");
+    }
 }

@@ -22,11 +22,25 @@ const VARIABLE: &str = "ETCD_LAB_CLIPPY_DIR";
 /// Cargo sets it for the packages that it was asked for.
 const ASKED_FOR: &str = "CARGO_PRIMARY_PACKAGE";
 
-/// With these variables cargo compiles the workspace's crates through this program.
+/// The variables for a full test run, which compiles every crate once.
 ///
 /// # Errors
-/// When the folder cannot be made.
+/// When clippy's output directory cannot be created.
 pub fn environment(workspace: &Workspace) -> Result<Vec<(&'static str, OsString)>> {
+    let mut env = incremental_environment(workspace)?;
+    // One unit per crate is the least total work.
+    env.extend([
+        ("CARGO_INCREMENTAL", "0".into()),
+        ("CARGO_PROFILE_DEV_CODEGEN_UNITS", "1".into()),
+    ]);
+    Ok(env)
+}
+
+/// The variables that make cargo compile the workspace's crates through this program.
+///
+/// # Errors
+/// When clippy's output directory cannot be created.
+pub fn incremental_environment(workspace: &Workspace) -> Result<Vec<(&'static str, OsString)>> {
     let folder = workspace.scratch("clippy");
     std::fs::create_dir_all(&folder)
         .with_context(|| format!("cannot make {}", folder.display()))?;
@@ -34,10 +48,7 @@ pub fn environment(workspace: &Workspace) -> Result<Vec<(&'static str, OsString)
     Ok(vec![
         ("RUSTC_WORKSPACE_WRAPPER", this.into()),
         (VARIABLE, folder.into()),
-        ("CARGO_INCREMENTAL", "0".into()),
         ("CARGO_PROFILE_DEV_DEBUG", "false".into()),
-        // As the packages from elsewhere have it, for the same reason.
-        ("CARGO_PROFILE_DEV_CODEGEN_UNITS", "1".into()),
     ])
 }
 

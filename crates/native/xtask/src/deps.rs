@@ -63,6 +63,7 @@ pub fn check(root: &Path) -> Result<()> {
     for package in ["lab-wasm", "console-wasm", "kube-wasm", "jq-wasm", "ui"] {
         findings.extend(wasm_findings(package, &wasm_graph(root, package)?));
     }
+    findings.extend(key_order_finding(&metadata));
     if !findings.is_empty() {
         bail!("{} findings:\n  {}", findings.len(), findings.join("\n  "));
     }
@@ -74,6 +75,19 @@ pub fn check(root: &Path) -> Result<()> {
         }
     }
     Ok(())
+}
+
+/// Cargo unifies features across a build, so one dependency that asks for `preserve_order` would
+/// make tests iterate JSON objects in another order than the product does.
+fn key_order_finding(metadata: &Value) -> Option<String> {
+    let nodes = metadata["resolve"]["nodes"].as_array()?;
+    let is_serde_json =
+        |node: &&Value| node["id"].as_str().is_some_and(|id| id.contains("#serde_json@"));
+    let mut features =
+        nodes.iter().filter(is_serde_json).filter_map(|node| node["features"].as_array()).flatten();
+    features.any(|feature| feature == "preserve_order").then(|| {
+        "a dependency enables serde_json/preserve_order, which the product does not use".into()
+    })
 }
 
 fn package_findings(package: &Value) -> Vec<String> {
@@ -165,6 +179,17 @@ fn one<'a>(words: &'a [&'a str]) -> (bool, &'a [&'a str]) {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn serde_json_with_preserve_order_is_reported() {
+        let with = |feature: &str| {
+            let node =
+                serde_json::json!({"id": "registry#serde_json@1.0.0", "features": [feature]});
+            key_order_finding(&serde_json::json!({"resolve": {"nodes": [node]}}))
+        };
+        assert!(with("preserve_order").is_some());
+        assert_eq!(with("std"), None);
+    }
 
     #[test]
     fn a_licence_expression_needs_one_allowed_choice() {

@@ -16,6 +16,7 @@ pub mod process;
 pub mod serve;
 pub mod soak;
 pub mod suite;
+mod test_report;
 pub mod tidy;
 pub mod toolchain;
 pub mod words;

@@ -16,13 +16,12 @@ usage: cargo xtask COMMAND
   serve [--port N] [--release] [--no-open]
                  build the lab and serve it on http://127.0.0.1:8080
   build          release build into dist/, with the size of each part
-  package        the same as an archive for any static host, and as an npm package
-  test           everything that belongs to a change, the real browser included
-  soak [PART]    what takes longer, in parts of less than an hour: simulation, generator,
-                 properties, page, releases, install
-  bench [NAME]   measure; without a name, everything
-  tidy           the rules of the sources alone
-  deps           licences, sources and bans of the dependencies alone";
+  package        the release build as an archive for static hosts, and as an npm package
+  test [CRATE]   all checks and tests, including those in a browser; or those of one crate
+  soak [PART]    the long checks: simulation, generator, properties, page, releases, install
+  bench [NAME]   run one benchmark, or all of them
+  tidy           check the source rules only
+  deps           check the licences, sources and bans of the dependencies only";
 
 fn main() -> ExitCode {
     let words: Vec<_> = std::env::args_os().skip(1).collect();
@@ -56,7 +55,8 @@ fn command(words: &[&str]) -> Result<()> {
         ["build"] => release(&Workspace::find()?),
         ["package"] => package::package(&Workspace::find()?),
         ["pack", file] => package::pack(&Workspace::find()?, Path::new(file)),
-        ["test"] => check::test(&Workspace::find()?),
+        ["test"] => check::test(&Workspace::find()?, None),
+        ["test", name] => check::test(&Workspace::find()?, Some(name)),
         ["soak", parts @ ..] => soak::soak(&Workspace::find()?, parts),
         ["bench", names @ ..] => bench::bench(&Workspace::find()?, names),
         ["tidy"] => tidy::check(&Workspace::find()?.root),

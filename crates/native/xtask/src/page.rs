@@ -8,6 +8,8 @@
 //! the rest: commands, printers, the shell. All modules use 128-bit SIMD, mostly for hashes: every browser
 //! has had it since spring 2023, and they are no larger for it.
 
+use std::env::consts::EXE_SUFFIX;
+use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
@@ -249,7 +251,7 @@ pub fn add(
     dir: &Path,
 ) -> Result<()> {
     compile(&[*module], toolchain, workspace, purpose)?;
-    let mut command = Command::new(bundler_path(workspace));
+    let mut command = Command::new(bundler_path(workspace, purpose));
     run(command.arg(module.file).arg(dir).current_dir(&workspace.root))
 }
 
@@ -268,10 +270,18 @@ pub fn bundler(workspace: &Workspace, purpose: Purpose) -> Result<PathBuf> {
     if purpose == Purpose::Test {
         command.envs(compiler::environment(workspace)?);
     }
+    // Cargo writes the bundler to the same path whatever its features are. Each purpose keeps a
+    // copy, made under a lock, so that `build` and `test` can run side by side.
+    let copy = bundler_path(workspace, purpose);
+    fs::create_dir_all(workspace.scratch(""))?;
+    let lock = fs::File::create(workspace.scratch("bundler.lock"))?;
+    lock.lock()?;
     run(&mut command)?;
-    Ok(bundler_path(workspace))
+    let _ = fs::remove_file(&copy);
+    fs::copy(workspace.target.join("debug").join(format!("bundle{EXE_SUFFIX}")), &copy)?;
+    Ok(copy)
 }
 
-fn bundler_path(workspace: &Workspace) -> PathBuf {
-    workspace.target.join("debug").join(format!("bundle{}", std::env::consts::EXE_SUFFIX))
+fn bundler_path(workspace: &Workspace, purpose: Purpose) -> PathBuf {
+    workspace.scratch(&format!("bundle-{}{EXE_SUFFIX}", purpose.name()))
 }

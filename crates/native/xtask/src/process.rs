@@ -1,6 +1,6 @@
 //! Running other programs, and saying what is being done while they run.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::{Mutex, PoisonError};
 use std::time::Instant;
@@ -66,16 +66,27 @@ pub fn output(command: &mut Command) -> Result<String> {
     Ok(String::from_utf8_lossy(&out.stdout).into_owned())
 }
 
-/// Whether `name` is a program on the search path.
+/// The path of a program on the `PATH`.
+pub fn which(name: &str) -> Option<PathBuf> {
+    let file = format!("{name}{}", std::env::consts::EXE_SUFFIX);
+    let path = std::env::var_os("PATH")?;
+    std::env::split_paths(&path).map(|dir| dir.join(&file)).find(|path| path.is_file())
+}
+
+/// Whether a program is on the `PATH`.
 pub fn exists(name: &str) -> bool {
-    std::env::var_os("PATH")
-        .is_some_and(|path| std::env::split_paths(&path).any(|dir| dir.join(name).is_file()))
+    which(name).is_some()
+}
+
+/// Whether this process runs as root.
+pub fn is_root() -> bool {
+    let id = Command::new("id").arg("-u").stderr(Stdio::null()).output();
+    id.is_ok_and(|out| out.stdout.trim_ascii() == b"0")
 }
 
 /// Whether this process may install system packages: root on a system with apt.
 pub fn may_apt() -> bool {
-    let id = Command::new("id").arg("-u").stderr(Stdio::null()).output();
-    exists("apt-get") && id.is_ok_and(|out| out.stdout.trim_ascii() == b"0")
+    exists("apt-get") && is_root()
 }
 
 /// Installs Debian packages by name, without questions.

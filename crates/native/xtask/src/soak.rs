@@ -16,6 +16,8 @@ use crate::{axe, browser, package};
 
 /// Seeds of the long simulation, and the virtual time of each.
 const SEEDS: &str = "1..1000";
+/// The number of additional seeds that are derived from the commit, so each commit tries new ones.
+const FRESH_SEEDS: u64 = 1_000;
 const SIMULATED: &str = "30s";
 /// Those of rolling upgrades on machines.
 const UPGRADES: &str = "1..300";
@@ -35,7 +37,7 @@ type Part = fn(&Workspace) -> Result<()>;
 const PARTS: [(&str, &str, Part); 6] = [
     (
         "simulation",
-        "1,000 seeds under all checkers, as many on machines, and some over Kubernetes",
+        "fixed and fresh seeds under all checkers, also on machines and with Kubernetes",
         simulation,
     ),
     ("generator", "what makes the code of the protocols", generator),
@@ -75,9 +77,22 @@ fn simulation(workspace: &Workspace) -> Result<()> {
     };
     simulate(&["--seeds", SEEDS])?;
     simulate(&["--seeds", SEEDS, "--machines", "1"])?;
+    let commit =
+        output(Command::new("git").args(["rev-parse", "HEAD"]).current_dir(&workspace.root))?;
+    let fresh = fresh_seeds(&commit)?;
+    simulate(&["--seeds", &fresh])?;
+    simulate(&["--seeds", &fresh, "--machines", "1"])?;
     simulate(&["--seeds", UPGRADES, "--machines", "1", "--upgrades", "1"])?;
     simulate(&["--seeds", KUBERNETES, "--kubernetes", "1"])?;
     SCENES.iter().try_for_each(|scene| simulate(&["--seeds", MADE, "--scene", scene]))
+}
+
+/// A range of seeds that is a function of the commit hash and does not overlap [`SEEDS`].
+fn fresh_seeds(commit: &str) -> Result<String> {
+    let prefix = commit.get(..8).and_then(|hex| u64::from_str_radix(hex, 16).ok());
+    let first =
+        (prefix.with_context(|| format!("not a commit hash: {commit}"))? + 1) * FRESH_SEEDS + 1;
+    Ok(format!("{first}..{}", first + FRESH_SEEDS - 1))
 }
 
 /// The generator is compiled here alone, so clippy looks at it here.
@@ -218,6 +233,13 @@ fn install(workspace: &Workspace) -> Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn each_commit_gets_its_own_seeds() {
+        assert_eq!(fresh_seeds("00000000ff\n").unwrap(), "1001..2000");
+        assert_eq!(fresh_seeds("0000000aff\n").unwrap(), "11001..12000");
+        assert!(fresh_seeds("HEAD").is_err());
+    }
 
     #[test]
     fn every_crate_with_property_tests_is_found() {

@@ -1,45 +1,44 @@
-//! All tests in one go: several binaries at a time, and told what took long.
+//! Builds the test binaries and runs several of them at a time.
 //!
-//! Cargo runs one test binary after the other, so that each one's last long test keeps a processor idle.
-//! The browser's tests take longest and wait much, for a cluster's time and for what is drawn. So they are
-//! compiled first, and run while the others are compiled and run with what they leave of the processors.
-//! There are no tests in documentation; `cargo xtask tidy` sees to it.
+//! Cargo runs one test binary after another, so the last long test of each leaves a core idle. The
+//! browser tests take longest and mostly wait. They are therefore compiled first, and run while the
+//! other tests are compiled and run at a lower priority. There are no doctests; `cargo xtask tidy`
+//! enforces that.
 
 use std::collections::VecDeque;
-use std::ffi::OsStr;
+use std::ffi::{OsStr, OsString};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::{Mutex, PoisonError};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use anyhow::{Context, Result, bail};
 use serde::Deserialize;
 
 use crate::compiler;
 use crate::process::{cargo, exists};
-use crate::workspace::Workspace;
+use crate::test_report::{Outcome, summary};
+use crate::workspace::{Workspace, package_name};
 
-/// How many binaries run at once beside the browser's; each runs its own tests on all processors too.
+/// Test binaries that run at once, besides the browser tests. Each uses all cores.
 const LANES: usize = 2;
-/// The target that has the browser's tests. They would only wait for each other.
+/// The test target with the browser tests, which run one at a time.
 const BROWSER: &str = "browser";
-/// Names a file: once it is there, no test opens a browser any more.
+/// Names a file. Once it exists, the remaining browser tests fail at once.
 pub const STOP_VARIABLE: &str = "ETCD_LAB_STOP";
-/// How many of the slowest tests are told.
-const SLOWEST: usize = 10;
-/// Who has the long tests: of the others they begin first.
-const LONG: &str = "etcd-lab-tests";
+/// The package with the cross-crate tests. They are long, so they start first.
+pub const CROSS_CRATE: &str = "etcd-lab-tests";
 
-/// Who gets the processors.
+/// The CPU priority of a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Priority {
     First,
-    /// What the others leave.
+    /// Runs under `nice`.
     Rest,
 }
 
 impl Priority {
-    /// A program in this folder, with this priority.
+    /// A command that runs in `dir` with this priority.
     fn command(self, program: &OsStr, dir: &Path) -> Command {
         let mut command = match self {
             Priority::Rest if exists("nice") => {
@@ -60,22 +59,11 @@ struct Binary {
     /// Package and target, as in `member behaviour`.
     name: String,
     program: PathBuf,
-    /// Where cargo would run it: the package's folder.
+    /// The package's directory, where cargo would run it.
     dir: PathBuf,
 }
 
-/// What one binary did.
-struct Ran {
-    name: String,
-    time: Duration,
-    passed: usize,
-    /// Each test with its seconds.
-    tests: Vec<(String, f64)>,
-    /// All that it printed, where a test failed.
-    failure: Option<String>,
-}
-
-/// Of cargo's messages, those about compiled targets.
+/// Cargo's `compiler-artifact` message.
 #[derive(Deserialize)]
 struct Artifact {
     executable: Option<PathBuf>,
@@ -94,26 +82,52 @@ struct Profile {
     test: bool,
 }
 
-/// Builds and runs the tests that cargo finds with these arguments.
+/// The tests to run.
+#[derive(Clone, Copy, Debug)]
+pub enum Selection<'a> {
+    /// The packages that these cargo arguments select. They include the browser tests.
+    WithBrowser(&'a [&'a str]),
+    /// One package without browser tests, compiled incrementally.
+    Package(&'a str),
+}
+
+/// Builds, lints and runs the selected tests.
 ///
 /// # Errors
 /// When they cannot be built, or one fails.
-pub fn run(workspace: &Workspace, cargo_args: &[&str], env: &[(String, String)]) -> Result<()> {
+pub fn run(
+    workspace: &Workspace,
+    selection: Selection<'_>,
+    env: &[(String, String)],
+) -> Result<()> {
+    let (cargo_args, build_env) = match selection {
+        Selection::WithBrowser(args) => (args.to_vec(), compiler::environment(workspace)?),
+        Selection::Package(name) => {
+            (vec!["--package", name], compiler::incremental_environment(workspace)?)
+        }
+    };
+    let build = |more: &[&str], priority| {
+        build(&workspace.root, &[&cargo_args, more].concat(), &build_env, priority)
+    };
     let stop = workspace.scratch("stop");
     let _ = std::fs::remove_file(&stop);
     let env = [env, &[(STOP_VARIABLE.to_owned(), stop.display().to_string())]].concat();
     let done = Mutex::new(Vec::new());
     let test = |binary: &Binary| {
-        let ran = execute(binary, &env).unwrap_or_else(|error| Ran::not_at_all(binary, &error));
-        ran.tell();
-        done.lock().unwrap_or_else(PoisonError::into_inner).push(ran);
+        let outcome = execute(binary, &env)
+            .unwrap_or_else(|error| Outcome::not_started(&binary.name, &error));
+        outcome.print();
+        done.lock().unwrap_or_else(PoisonError::into_inner).push(outcome);
     };
-    let first = build(workspace, &[cargo_args, &["--test", BROWSER]].concat(), Priority::First)?;
+    let first = match selection {
+        Selection::WithBrowser(_) => build(&["--test", BROWSER], Priority::First)?,
+        Selection::Package(_) => Vec::new(),
+    };
     std::thread::scope(|scope| {
         scope.spawn(|| first.iter().for_each(&test));
-        let all = build(workspace, cargo_args, Priority::Rest);
-        if all.is_err() {
-            // Who reads the compiler's words should not wait for ten minutes of tests.
+        let all = build(&[], Priority::Rest);
+        if all.is_err() && !first.is_empty() {
+            // Report the compiler's errors now, not after ten minutes of browser tests.
             let _ = std::fs::write(&stop, "");
         }
         let others = all?.into_iter().filter(|binary| !first.contains(binary));
@@ -129,11 +143,15 @@ pub fn run(workspace: &Workspace, cargo_args: &[&str], env: &[(String, String)])
     summary(&done.into_inner().unwrap_or_else(PoisonError::into_inner))
 }
 
-fn build(workspace: &Workspace, cargo_args: &[&str], priority: Priority) -> Result<Vec<Binary>> {
-    let root = &workspace.root;
+fn build(
+    root: &Path,
+    cargo_args: &[&str],
+    env: &[(&str, OsString)],
+    priority: Priority,
+) -> Result<Vec<Binary>> {
     let mut command = priority.command(cargo(root).get_program(), root);
     command.args(["test", "--no-run", "--locked", "--message-format=json-render-diagnostics"]);
-    command.args(cargo_args).envs(compiler::environment(workspace)?).stderr(Stdio::inherit());
+    command.args(cargo_args).envs(env.iter().cloned()).stderr(Stdio::inherit());
     let start = Instant::now();
     let output = command.output().context("cannot start cargo")?;
     if !output.status.success() {
@@ -144,7 +162,7 @@ fn build(workspace: &Workspace, cargo_args: &[&str], priority: Priority) -> Resu
     if binaries.is_empty() {
         bail!("cargo names no test binary");
     }
-    binaries.sort_by_key(|binary| !binary.name.starts_with(LONG));
+    binaries.sort_by_key(|binary| !binary.name.starts_with(CROSS_CRATE));
     Ok(binaries)
 }
 
@@ -153,120 +171,36 @@ fn binaries(messages: &str) -> Vec<Binary> {
         let artifact: Artifact = serde_json::from_str(line).ok()?;
         artifact.profile.filter(|profile| profile.test)?;
         let dir = artifact.manifest_path?.parent()?.to_path_buf();
-        let package = std::fs::read_to_string(dir.join("Cargo.toml")).unwrap_or_default();
-        let package = package.lines().find_map(|line| line.strip_prefix("name = "));
-        let package = package.unwrap_or_default().trim_matches('"').to_owned();
+        let manifest = std::fs::read_to_string(dir.join("Cargo.toml")).unwrap_or_default();
+        let package = package_name(&manifest).unwrap_or_default();
         let name = format!("{package} {}", artifact.target?.name);
         Some(Binary { name, program: artifact.executable?, dir })
     };
     messages.lines().filter_map(binary).collect()
 }
 
-fn execute(binary: &Binary, env: &[(String, String)]) -> Result<Ran> {
+fn execute(binary: &Binary, env: &[(String, String)]) -> Result<Outcome> {
     let start = Instant::now();
     let is_browser = binary.name.ends_with(&format!(" {BROWSER}"));
     let priority = if is_browser { Priority::First } else { Priority::Rest };
     let mut command = priority.command(binary.program.as_os_str(), &binary.dir);
     command.env("CARGO_MANIFEST_DIR", &binary.dir);
     command.envs(env.iter().map(|(name, value)| (name, value)));
-    // The time of each test is told by nightly compilers' binaries only, or with this variable.
+    // `--report-time` is unstable; this variable enables it on a stable compiler.
     command.env("RUSTC_BOOTSTRAP", "1").args(["-Zunstable-options", "--report-time"]);
     if is_browser {
         command.arg("--test-threads=1");
     }
     let output = command.stdin(Stdio::null()).output();
     let output = output.with_context(|| format!("cannot start {}", binary.program.display()))?;
-    let text = String::from_utf8_lossy(&output.stdout).into_owned();
-    let tests: Vec<(String, f64)> = text.lines().filter_map(passed).collect();
-    let all = || format!("{text}{}", String::from_utf8_lossy(&output.stderr));
-    Ok(Ran {
-        name: binary.name.clone(),
-        time: start.elapsed(),
-        passed: tests.len(),
-        tests,
-        failure: (!output.status.success()).then(all),
-    })
-}
-
-/// Name and seconds of `test a::b ... ok <0.123s>`.
-fn passed(line: &str) -> Option<(String, f64)> {
-    let (name, rest) = line.strip_prefix("test ")?.split_once(" ... ")?;
-    let seconds = rest.strip_prefix("ok <")?.strip_suffix("s>")?.parse().ok()?;
-    Some((name.to_owned(), seconds))
-}
-
-impl Ran {
-    fn not_at_all(binary: &Binary, error: &anyhow::Error) -> Ran {
-        let failure = Some(format!("{error:#}\n"));
-        let name = binary.name.clone();
-        Ran { name, time: Duration::ZERO, passed: 0, tests: Vec::new(), failure }
-    }
-
-    fn tell(&self) {
-        let seconds = self.time.as_secs_f64();
-        match &self.failure {
-            None if self.passed == 0 => {}
-            None => println!("   {:<40} {:>4} passed in {seconds:.1} s", self.name, self.passed),
-            Some(text) => println!("   {} FAILED after {seconds:.1} s\n{text}", self.name),
-        }
-    }
-}
-
-/// The slowest tests, every failed binary once more, and the line that counts.
-fn summary(done: &[Ran]) -> Result<()> {
-    let tests = done.iter().flat_map(|ran| ran.tests.iter().map(move |test| (&ran.name, test)));
-    let mut tests: Vec<_> = tests.collect();
-    tests.sort_by(|(_, a), (_, b)| b.1.total_cmp(&a.1));
-    println!("\nThe slowest {SLOWEST} of {} tests:", tests.len());
-    for (binary, (name, seconds)) in tests.iter().take(SLOWEST) {
-        println!("{seconds:>8.1} s  {binary}: {name}");
-    }
-    let failed = |line: &&str| line.starts_with("test ") && line.contains(" ... FAILED");
-    let failures = |ran: &Ran| {
-        let text = ran.failure.as_deref()?;
-        Some((ran.name.clone(), text.lines().filter(failed).count().max(1)))
-    };
-    let failures: Vec<(String, usize)> = done.iter().filter_map(failures).collect();
-    let failed: usize = failures.iter().map(|(_, count)| count).sum();
-    println!("\n{} passed, {failed} failed", tests.len());
-    if failed > 0 {
-        let names: Vec<&str> = failures.iter().map(|(name, _)| name.as_str()).collect();
-        bail!("tests failed in {}", names.join(", "));
-    }
-    Ok(())
+    let [stdout, stderr] =
+        [&output.stdout, &output.stderr].map(|bytes| String::from_utf8_lossy(bytes));
+    Ok(Outcome::parse(&binary.name, start.elapsed(), output.status.success(), &stdout, &stderr))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_passed_test_has_a_name_and_a_time() {
-        for (line, read) in [
-            ("test a::b ... ok <0.123s>", Some(("a::b", 0.123))),
-            ("test words ... ok <61.5s>", Some(("words", 61.5))),
-            ("test a ... FAILED <0.1s>", None),
-            ("test result: ok. 3 passed; 0 failed", None),
-        ] {
-            assert_eq!(passed(line), read.map(|(name, time)| (name.to_owned(), time)), "{line}");
-        }
-    }
-
-    #[test]
-    fn a_failure_anywhere_fails_the_run() {
-        let ran = |failure: Option<&str>| Ran {
-            name: "x".into(),
-            time: Duration::ZERO,
-            passed: 1,
-            tests: vec![("a".into(), 0.5)],
-            failure: failure.map(str::to_owned),
-        };
-        assert!(summary(&[ran(None)]).is_ok());
-        let error = summary(&[ran(None), ran(Some("test b ... FAILED <1s>"))]).unwrap_err();
-        assert_eq!(error.to_string(), "tests failed in x");
-        // A binary that ended without a word.
-        assert!(summary(&[ran(Some(""))]).is_err());
-    }
 
     #[test]
     fn cargo_names_the_binaries() {

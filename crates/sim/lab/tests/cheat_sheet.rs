@@ -78,7 +78,7 @@ fn run_column(column: usize, preparation: &[&str]) {
     let mut count = 0;
     for command in commands(column) {
         if let Some((_, reason)) = SKIPPED.iter().find(|(skipped, _)| *skipped == command) {
-            println!("skipped: {command}: {reason}");
+            test_support::skip(format_args!("`{command}` is not run: {reason}"));
             continue;
         }
         count += 1;

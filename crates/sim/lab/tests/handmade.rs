@@ -56,7 +56,7 @@ fn the_real_openssl_takes_what_the_lab_makes_and_reads_the_same_in_it() {
         command.args(words).current_dir(&dir).stdin(Stdio::null()).output()
     };
     if openssl(&["version"]).is_err() {
-        println!("skipped: there is no openssl here");
+        test_support::skip("there is no openssl here");
         return;
     }
     let names = ["ca.pem", "m1.pem", "m2.pem", "m3.pem", "m1-key.pem", "m2-key.pem", "m3-key.pem"];

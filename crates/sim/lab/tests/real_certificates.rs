@@ -79,7 +79,7 @@ fn etcdctl(folder: &Path, words: &[&str]) -> Output {
 #[test]
 fn real_members_take_certificates_that_were_made_in_the_lab() {
     if Command::new(program("etcd")).arg("--version").output().is_err() {
-        println!("skipped: there is no etcd on this machine");
+        test_support::skip("there is no etcd on this machine");
         return;
     }
     let folder = Folder::new("real-tls");
@@ -136,7 +136,7 @@ fn real_members_take_certificates_that_were_made_in_the_lab() {
 #[test]
 fn members_of_the_lab_take_certificates_of_the_real_openssl_and_cfssl() {
     if Command::new("openssl").arg("version").output().is_err() {
-        println!("skipped: there is no openssl here");
+        test_support::skip("there is no openssl here");
         return;
     }
     let folder = Folder::new("real-openssl");

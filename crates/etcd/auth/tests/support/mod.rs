@@ -11,12 +11,7 @@ pub(crate) const SALT: [u8; 16] = *b"0123456789abcdef";
 
 /// The text of a table, or `None` after one line that says it is absent.
 pub(crate) fn table(name: &str) -> Option<String> {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../../shared/external/etcd-server/");
-    let text = std::fs::read_to_string(format!("{path}{name}")).ok();
-    if text.is_none() {
-        println!("skipped: ../shared/external/etcd-server/{name} is not there");
-    }
-    text
+    test_support::external(&format!("etcd-server/{name}"))
 }
 
 /// Calls on a store that say only what matters.

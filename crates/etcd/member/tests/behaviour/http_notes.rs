@@ -1,17 +1,11 @@
 //! The recorded answers of a real etcd 3.4.23 by HTTP, read in place and asked again in their order.
 
-#![allow(clippy::disallowed_methods)] // a test reads its tables from real files
-
 use crate::support::Lab;
 use crate::support::http::recorded;
 
 /// Words and answers of the notes' sections on `/version`, `/health` and API v2.
 fn recordings() -> Vec<(String, String)> {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../../shared/conformance/http-notes.md");
-    let Ok(text) = std::fs::read_to_string(path) else {
-        println!("skipped: ../shared/conformance/http-notes.md is not there");
-        return Vec::new();
-    };
+    let text = test_support::recording("data/http-notes.md");
     let wanted = |heading: &str| heading.starts_with("/version") || heading.starts_with("v2:");
     let sections = text.split("\n## ").filter(|section| wanted(section));
     let asked = sections.flat_map(|section| section.split("\n$ curl ").skip(1));

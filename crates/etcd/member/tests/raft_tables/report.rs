@@ -3,15 +3,10 @@
 use super::datadriven::{self, Case};
 use super::known::Known;
 
-const ROOT: &str =
-    concat!(env!("CARGO_MANIFEST_DIR"), "/../../../../shared/external/raft-datadriven/");
-
 /// The tables of one folder, by name; `None` after one line that says they are absent.
 pub(crate) fn tables(folder: &str) -> Option<Vec<(String, Vec<Case>)>> {
-    let Ok(folder_entries) = std::fs::read_dir(format!("{ROOT}{folder}")) else {
-        println!("skipped: ../shared/external/raft-datadriven/{folder} is not there");
-        return None;
-    };
+    let dir = test_support::external_path(&format!("raft-datadriven/{folder}"))?;
+    let folder_entries = std::fs::read_dir(&dir).expect("a readable directory");
     let mut names: Vec<String> = folder_entries
         .map(|entry| entry.expect("a folder entry").file_name().into_string().expect("UTF-8"))
         .filter(|name| name.ends_with(".txt"))
@@ -19,7 +14,7 @@ pub(crate) fn tables(folder: &str) -> Option<Vec<(String, Vec<Case>)>> {
     names.sort_unstable();
     let read = |name: String| {
         #[allow(clippy::disallowed_methods)] // a test reads its tables from real files
-        let text = std::fs::read_to_string(format!("{ROOT}{folder}/{name}")).expect("a table");
+        let text = std::fs::read_to_string(dir.join(&name)).expect("a table");
         let cases = datadriven::parse(&text).unwrap_or_else(|e| panic!("{folder}/{name}: {e}"));
         (format!("{folder}/{name}"), cases)
     };

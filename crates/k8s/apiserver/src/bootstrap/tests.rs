@@ -11,7 +11,7 @@ fn a_server_is_called_by_its_machine() {
 
 /// The keys that a lone server has written, which was of Kubernetes 1.36.
 fn measured_keys() -> Vec<String> {
-    let text = measured::file("golden/apiserver-bootstrap-writes.txt").unwrap_or_default();
+    let text = test_support::recording("data/golden/apiserver-bootstrap-writes.txt");
     let text = text.lines().take_while(|line| !line.starts_with("213 "));
     let keys = text.filter(|line| line.contains(" CREATE "));
     keys.filter_map(|line| line.split(' ').nth(4)).map(String::from).collect()
@@ -26,9 +26,7 @@ fn a_new_server_writes_what_a_real_one_does() {
     let written = bench.written.borrow().clone();
     assert_eq!(written.len(), 196);
     let measured = measured_keys();
-    if measured.is_empty() {
-        return;
-    }
+    assert!(!measured.is_empty());
     let missing = measured.iter().filter(|key| !written.contains(key)).map(String::as_str);
     let expected = [
         "/registry/configmaps/kube-system/extension-apiserver-authentication",
@@ -87,7 +85,7 @@ fn first_values_are_as_long_as_real_ones() {
     let bench = Bench::new();
     let server = bench.server.clone();
     bench.run(async move { write(&server, 6443, Value::Null).await });
-    let text = measured::file("golden/apiserver-bootstrap-writes.txt").unwrap_or_default();
+    let text = test_support::recording("data/golden/apiserver-bootstrap-writes.txt");
     let (sizes, mut same, mut others) = (bench.sizes.borrow(), 0, Vec::new());
     for line in text.lines() {
         let [_, "CREATE", _, size, key, ..] = line.split(' ').collect::<Vec<_>>()[..] else {

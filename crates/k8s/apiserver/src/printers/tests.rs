@@ -60,10 +60,7 @@ fn lines(text: &str) -> Vec<Line> {
 fn rows_are_those_of_a_real_cluster() {
     let objects = measured::objects();
     let mut objects: Vec<Value> = objects.into_iter().map(|(_, object)| object).collect();
-    let Some(text) = measured::file("golden/kubectl-1.36.txt").filter(|_| !objects.is_empty())
-    else {
-        return;
-    };
+    let text = test_support::recording("data/golden/kubectl-1.36.txt");
     let kept = |cells: &[(String, String)]| -> Vec<(String, String)> {
         let passing = ["AGE", "LAST SEEN", "NAMESPACE", "LABELS"];
         cells.iter().filter(|(head, _)| !passing.contains(&head.as_str())).cloned().collect()

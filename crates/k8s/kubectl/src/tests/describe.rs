@@ -26,8 +26,7 @@ fn unescaped(text: &str) -> String {
 impl World {
     /// The objects of a list, in the order in which a server sends their fields.
     fn read(text: &str) -> World {
-        let mut list: Value = serde_json::from_str(text).expect("is JSON");
-        list.sort_all_objects();
+        let list: Value = serde_json::from_str(text).expect("is JSON");
         World(list["items"].as_array().expect("is a list").clone())
     }
 
@@ -126,19 +125,13 @@ fn a_workload_is_described_as_recorded() {
         compare(&recorded.command, &text, &recorded.output);
         count += 1;
     }
-    println!("{count} descriptions are the same");
+    assert!(count > 0, "no description was compared");
 }
 
 /// The texts are kubectl 1.36's; 1.37 says more about probes.
 #[test]
-#[expect(clippy::disallowed_methods, reason = "recordings lie on the disk of whoever tests")]
 fn a_cluster_is_described_as_in_the_transcript() {
-    let path =
-        concat!(env!("CARGO_MANIFEST_DIR"), "/../../../../shared/external/golden/kubectl-1.36.txt");
-    let Ok(transcript) = std::fs::read_to_string(path) else {
-        println!("skipped: {path} is not there");
-        return;
-    };
+    let transcript = test_support::recording("data/golden/kubectl-1.36.txt");
     let world = World::read(include_str!("../../tests/fixtures/cluster-1.36.json"));
     let mut count = 0;
     for part in transcript.split("\n$ kubectl describe ").skip(1) {

@@ -101,7 +101,7 @@ fn check(path: &str) {
         compare(command, &output, &recorded.output);
         count += 1;
     }
-    println!("{path}: {count} commands are the same");
+    assert!(count > 0, "{path}: no command was compared");
 }
 
 #[test]

@@ -15,18 +15,9 @@ struct Recorded {
     output: String,
 }
 
-/// The commands of a file, or none where there are no recordings.
-#[expect(clippy::disallowed_methods, reason = "recordings lie on the disk of whoever tests")]
+/// The commands of a recording under `tests/conformance/kube`.
 fn recordings(path: &str) -> Vec<Recorded> {
-    let folder =
-        concat!(env!("CARGO_MANIFEST_DIR"), "/../../../../shared/conformance/public-kube/");
-    match std::fs::read_to_string(format!("{folder}{path}")) {
-        Ok(text) => parse(&text),
-        Err(_) => {
-            println!("no recordings at {folder}: {path} is not compared");
-            Vec::new()
-        }
-    }
+    parse(&test_support::recording(&format!("conformance/kube/{path}")))
 }
 
 fn parse(text: &str) -> Vec<Recorded> {

@@ -100,6 +100,7 @@ fn layering_problem(
 ) -> Option<&'static str> {
     let mut rules = GROUPS.iter().chain(&ASSEMBLERS);
     let allowed = user.group == used.group
+        || (for_tests && used.name == "test-support")
         || rules.any(|(users, allowed)| user.is_in(&[users]) && used.is_in(allowed));
     if !allowed {
         Some("its group may not depend on that crate (see tidy::layers)")

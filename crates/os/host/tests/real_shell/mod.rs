@@ -136,7 +136,7 @@ fn scripts_do_what_they_do_in_bash() {
     for (batch, scripts) in scripts.chunks(BATCH).enumerate() {
         let own = folder.join(format!("batch{batch}"));
         let Some(results) = there(scripts, &own) else {
-            println!("skipped: there is no bash on this machine to compare with");
+            test_support::skip("there is no bash on this machine to compare with");
             return;
         };
         for (script, (out, status)) in scripts.iter().zip(results) {

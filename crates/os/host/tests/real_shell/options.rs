@@ -102,9 +102,10 @@ fn every_option_of_a_real_tool_is_in_a_table() {
         let Words::Options(options) = tool.words else { continue };
         let name = tool.names[0];
         // Debian's awk is mawk; its pagers tell of themselves in a pager; what BSD has, others name otherwise.
-        let is_odd = ["awk", "less", "hostname", "clear", "which"].contains(&name);
-        let Some(help) = Some(()).filter(|()| !is_odd).and_then(|()| told(name, &["--help"]))
-        else {
+        if ["awk", "less", "hostname", "clear", "which"].contains(&name) {
+            continue;
+        }
+        let Some(help) = told(name, &["--help"]) else {
             skipped.push(name);
             continue;
         };
@@ -129,7 +130,9 @@ fn every_option_of_a_real_tool_is_in_a_table() {
             );
         }
     }
-    println!("without a real one to compare with: {}", skipped.join(" "));
+    if !skipped.is_empty() {
+        test_support::skip(format_args!("not installed, so not compared: {}", skipped.join(" ")));
+    }
     count.check();
 }
 
@@ -138,7 +141,7 @@ fn every_option_of_the_real_systemctl_and_journalctl_is_in_a_table() {
     let mut count = Count::default();
     for name in ["systemctl", "journalctl"] {
         let Some(help) = told(name, &["--help"]) else {
-            println!("skipped: there is no {name} on this machine to compare with");
+            test_support::skip(format_args!("there is no {name} on this machine to compare with"));
             continue;
         };
         let options = systemd::options(name).expect("it is a program of this room");
@@ -166,7 +169,9 @@ fn every_option_of_the_real_makers_of_certificates_is_in_a_table() {
     for (program, command) in all {
         let line = [command, if program == "openssl" { "-help" } else { "-h" }];
         let Some(help) = told(program, line.strip_prefix(&[""]).unwrap_or(&line)) else {
-            println!("skipped: there is no {program} on this machine to compare with");
+            test_support::skip(format_args!(
+                "there is no {program} on this machine to compare with"
+            ));
             continue;
         };
         let found = words(&help);
@@ -211,7 +216,9 @@ fn an_option_that_nobody_has_is_refused_as_the_real_program_refuses_it() {
     ] {
         let program = line.split(' ').next().unwrap_or_default();
         if told(program, &["--help"]).is_none() {
-            println!("skipped: there is no {program} on this machine to compare with");
+            test_support::skip(format_args!(
+                "there is no {program} on this machine to compare with"
+            ));
             continue;
         }
         // sudo breaks the lines of its usage where the terminal ends.
@@ -224,7 +231,7 @@ fn an_option_that_nobody_has_is_refused_as_the_real_program_refuses_it() {
 #[test]
 fn every_option_of_a_real_builtin_is_in_a_table() {
     let Some(names) = told("bash", &["-c", "compgen -b"]) else {
-        println!("skipped: there is no bash on this machine to compare with");
+        test_support::skip("there is no bash on this machine to compare with");
         return;
     };
     let mut count = Count::default();

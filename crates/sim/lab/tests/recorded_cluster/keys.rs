@@ -32,7 +32,7 @@ const OTHERWISE: &[(&str, &str)] = &[
 
 #[test]
 fn the_registry_has_the_keys_of_a_real_one() {
-    let Some(recorded) = super::recording("../registry-keys.txt") else { return };
+    let recorded = test_support::recording("data/registry-keys.txt");
     let mut session = Session::new();
     session.ok("kubectl create deployment nginx --image=nginx --replicas=3");
     session.ok("kubectl expose deployment nginx --port=80");

@@ -238,13 +238,8 @@ fn difference(recorded: Vec<String>, status: i32, came: &[String], own_status: i
 #[test]
 fn every_command_is_answered_as_by_a_real_cluster() {
     let transcripts = ["kubectl-1.36.txt", "kubectl-errors-and-tampering.txt"];
-    let Some(steps) = transcripts
-        .iter()
-        .map(|name| super::recording(name).map(|text| steps(&text)))
-        .collect::<Option<Vec<_>>>()
-    else {
-        return;
-    };
+    let steps =
+        transcripts.map(|name| steps(&test_support::recording(&format!("data/golden/{name}"))));
     let mut session = Session::of(SCENE, &MACHINES);
     session.ok(BEFORE);
     let alike = Alike::new();

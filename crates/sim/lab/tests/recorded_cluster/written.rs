@@ -109,7 +109,7 @@ fn written(session: &mut InProcess, command: &str) -> Writes {
 }
 
 fn every_section_is_written_alike(scene: &str) {
-    let Some(text) = super::recording("write-sequences.txt") else { return };
+    let text = test_support::recording("data/golden/write-sequences.txt");
     let mut session = registry::session_of(scene);
     registry::run(&mut session, &format!("{BEFORE}sleep 3"));
     let mut wrong = Vec::new();

@@ -170,6 +170,7 @@ impl World {
         let latency_us = self.options.network.latency_us;
         let slot = &mut self.members[usize::from(actor)];
         slot.incarnation += 1;
+        slot.remotes.clear();
         slot.disk.forget_failure();
         if slot.disk.take_by_hand() {
             self.checkers.changed_by_hand(actor);

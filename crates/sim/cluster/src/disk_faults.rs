@@ -148,6 +148,11 @@ impl World {
         self.options.crash_at_start_percent = 0;
     }
 
+    /// Stops the random loss of messages between members. Partitions are not affected.
+    pub fn end_message_loss(&mut self) {
+        self.network.options.loss_ppm = 0;
+    }
+
     /// What follows a start. Between its first writes the process may die, before it has said a word to
     /// anybody; then what else it did is void. Tells whether it lives.
     pub(crate) fn outlives_start(&mut self, time: Micros, actor: u16, outputs: &[Output]) -> bool {

@@ -100,6 +100,9 @@ impl World {
             }
             Fate::Lost(at) => (at, true),
         };
+        if !lost && self.has_network() {
+            self.add_remote(from, to);
+        }
         self.flights.add(FlightRecord {
             from: source,
             to: target,
@@ -110,11 +113,26 @@ impl World {
         });
     }
 
-    /// Who runs where a member believes that another listens for its peers.
+    /// The member that runs at the peer URLs that the sender has for `to_id`.
     fn peer_by_url(&self, from: u16, to_id: u64) -> Option<u16> {
         let slot = &self.members[usize::from(from)];
-        let known = slot.membership.iter().find(|member| member.id == to_id)?;
-        known.peer_urls.iter().find_map(|url| self.peer_at(slot, url))
+        let known = slot.membership.iter().find(|member| member.id == to_id);
+        let urls = known.map(|member| &member.peer_urls).or_else(|| slot.remotes.get(&to_id))?;
+        urls.iter().find_map(|url| self.peer_at(slot, url))
+    }
+
+    /// Lets the receiver of a message answer a sender that is not in its membership yet.
+    ///
+    /// Every rafthttp request carries the sender's peer URLs, and the receiver keeps them as a
+    /// "remote" (`addRemoteFromRequest`). Without that, a follower that missed the addition of the
+    /// current leader could never catch up.
+    fn add_remote(&mut self, sender: u16, receiver: u16) {
+        let [from, to] = [sender, receiver].map(|at| &self.members[usize::from(at)]);
+        let is_member = to.membership.iter().any(|member| member.id == from.id);
+        if !is_member && !to.remotes.contains_key(&from.id) {
+            let (id, urls) = (from.id, from.config.peer_urls().to_vec());
+            self.members[usize::from(receiver)].remotes.insert(id, urls);
+        }
     }
 
     /// Whether they run for different clusters, as far as is known.

@@ -97,6 +97,8 @@ pub(crate) struct MemberSlot {
     pub(crate) joins: bool,
     /// The members as this one knew them last; empty before its first word.
     pub(crate) membership: Vec<MemberInfo>,
+    /// The peer URLs of members outside `membership` that have contacted this process, by id.
+    pub(crate) remotes: BTreeMap<u64, Vec<String>>,
     pub(crate) cluster_id: u64,
     pub(crate) cluster_version: ClusterVersion,
     /// Members of other clusters whose messages it refused since its start.
@@ -160,6 +162,7 @@ impl MemberSlot {
             crashes: 0,
             joins: false,
             membership: Vec::new(),
+            remotes: BTreeMap::new(),
             cluster_id: 0,
             cluster_version: ClusterVersion::default(),
             strangers: Default::default(),

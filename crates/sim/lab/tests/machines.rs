@@ -253,3 +253,44 @@ fn a_member_of_a_machine_is_started_there_alone() {
     assert!(log.starts_with(&format!("3:{said}")), "{log}");
     assert_eq!(session.lab().world().leader(), None);
 }
+
+#[test]
+fn a_follower_catches_up_with_a_leader_whose_addition_it_missed() {
+    let mut session = session(4);
+    let mut run = |host: &str, line: &str| {
+        let until = session.lab().now() + 60_000_000;
+        let (code, output) = session.exec_on(host, line, until).expect("the command ends");
+        assert_eq!(code, 0, "{line}: {output}");
+        output
+    };
+    let etcd = |n: u32, members: u32, state: &str| {
+        let peers: Vec<String> =
+            (0..members).map(|m| format!("m{m}=http://10.240.0.1{m}:2380")).collect();
+        format!(
+            "etcd --name m{n} --strict-reconfig-check=false --initial-cluster-state {state} \
+             --listen-peer-urls http://10.240.0.1{n}:2380 \
+             --initial-advertise-peer-urls http://10.240.0.1{n}:2380 \
+             --listen-client-urls http://10.240.0.1{n}:2379 \
+             --advertise-client-urls http://10.240.0.1{n}:2379 \
+             --initial-cluster {} > log 2>&1 &",
+            peers.join(",")
+        )
+    };
+    for n in 0..3 {
+        run(&format!("controller-{n}"), &etcd(n, 3, "new"));
+    }
+    run("client", "export ETCDCTL_API=3 others=10.240.0.10:2379,10.240.0.11:2379");
+    run("client", "sleep 6; lab cut 'm0,m1|m2'; lab pause m2; sleep 6");
+    let added = run(
+        "client",
+        "etcdctl --endpoints $others member add m3 --peer-urls http://10.240.0.13:2380",
+    );
+    let id = added.split_whitespace().nth(1).expect("Member ID added");
+    run("controller-3", &etcd(3, 4, "existing"));
+    run("client", &format!("sleep 6; etcdctl --endpoints $others move-leader {id}"));
+    run("client", "etcdctl --endpoints $others put color green");
+    run("client", "lab heal; lab resume m2; sleep 1");
+    let read = "etcdctl --endpoints 10.240.0.12:2379 get color --consistency s --print-value-only";
+    assert_eq!(run("client", read), "green\n");
+    assert_eq!(session.lab().world().leader(), session.lab().world().member_named("m3").ok());
+}

@@ -221,7 +221,10 @@ impl Checkers {
         let goes_on = (0..)
             .zip(&self.members)
             .any(|(at, other)| at != member && other.runs && other.cluster_id == cluster_id);
-        if by_hand && !goes_on {
+        // Simulated operators never restore a cluster. There, a founder's late first start over
+        // its new data directory must not erase the history of members that are merely down.
+        let is_simulation = self.judge.is_some();
+        if by_hand && !goes_on && !is_simulation {
             self.clusters.remove(&cluster_id);
         }
     }

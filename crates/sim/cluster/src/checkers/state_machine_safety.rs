@@ -1,16 +1,17 @@
 //! State Machine Safety (Raft paper, figure 3): no two members apply different entries at the same
 //! index. A restarted member applies its log again and is held to the same.
 
+use std::collections::BTreeMap;
+
 use member::LogDigest;
 
 use super::{Checker, Step, What};
 
 #[derive(Default)]
 pub(crate) struct StateMachineSafety {
-    /// What was applied at each index from the first one, by whoever came first.
-    applied: Vec<LogDigest>,
-    /// Where that begins; a cluster of a restored snapshot begins behind it.
-    first_index: u64,
+    /// The first entry that was applied at each index. There are gaps where the observed members
+    /// started from snapshots.
+    applied: BTreeMap<u64, LogDigest>,
 }
 
 impl Checker for StateMachineSafety {
@@ -21,22 +22,15 @@ impl Checker for StateMachineSafety {
     fn step(&mut self, step: &Step<'_>) -> Result<(), String> {
         let What::Applied { from, to } = step.what else { return Ok(()) };
         let shadow = &step.members[usize::from(step.member)];
-        if self.applied.is_empty() {
-            self.first_index = from;
-        }
-        for index in from.max(self.first_index)..=to {
+        for index in from..=to {
             let Some(entry) = shadow.entry(index) else {
                 return Err(format!("{} applied index {index}, not in its log", shadow.name));
             };
-            match self.applied.get((index - self.first_index) as usize) {
-                None => self.applied.push(entry),
-                Some(first) if *first == entry => {}
-                Some(_) => {
-                    return Err(format!(
-                        "{} applied another entry at index {index} than the first to apply it",
-                        shadow.name
-                    ));
-                }
+            if *self.applied.entry(index).or_insert(entry) != entry {
+                return Err(format!(
+                    "{} applied another entry at index {index} than the first to apply it",
+                    shadow.name
+                ));
             }
         }
         Ok(())

@@ -256,3 +256,46 @@ fn a_cluster_of_a_restored_snapshot_begins_behind_it_and_is_held_to_the_same() {
     assert_eq!(found(&steps, &[], &other), "state machine safety");
     assert_eq!(found(&steps, &[], &[(2, restored()), (2, leader(4))]), "leader completeness");
 }
+
+/// A start from a snapshot, with these entries after it.
+fn started_at(first_index: u64, log: &[LogDigest]) -> Trace {
+    let (commit, log) = (first_index - 1, log.to_vec());
+    Trace::Started { cluster_id: 7, term: 1, vote: 0, commit, first_index, log }
+}
+
+#[test]
+fn applied_entries_are_compared_by_index_across_a_gap_left_by_a_snapshot() {
+    let log = [entry(1, 10), entry(1, 20), entry(1, 30)];
+    let run = |third: LogDigest| {
+        let steps = [
+            (0, started(&log[..1])),
+            (0, applied(1)),
+            (1, started_at(3, &[third])),
+            (1, applied(3)),
+            (2, started(&log)),
+            (2, applied(3)),
+        ];
+        found(&steps, &[], &[])
+    };
+    assert_eq!(run(log[2]), "");
+    assert_eq!(run(entry(1, 31)), "state machine safety");
+}
+
+#[test]
+fn a_late_first_start_does_not_erase_the_history_of_a_simulation() {
+    let mut checkers = Checkers::all();
+    checkers.judge_clients();
+    (0..2).for_each(|_| checkers.add_member("m"));
+    checkers.saw(1, Sight::Trace { member: 0, trace: started(&[entry(1, 10)]) });
+    checkers.saw(2, Sight::Trace { member: 0, trace: applied(1) });
+    checkers.ended(3, 0);
+    checkers.changed_by_hand(1);
+    checkers.saw(4, Sight::Trace { member: 1, trace: started(&[entry(1, 11)]) });
+    checkers.saw(5, Sight::Trace { member: 1, trace: applied(1) });
+    checkers.catch_up();
+    let violations = checkers.violations();
+    assert!(
+        violations.iter().any(|text| text.starts_with("state machine safety")),
+        "{violations:?}"
+    );
+}

@@ -113,7 +113,10 @@ pub fn simulate(options: SimOptions) -> SimReport {
     if options.kubernetes {
         return kubernetes::simulate(options);
     }
-    let mut swarm = Swarm::draw(options.seed, options.planted);
+    simulate_swarm(options, Swarm::draw(options.seed, options.planted))
+}
+
+fn simulate_swarm(options: SimOptions, mut swarm: Swarm) -> SimReport {
     if options.upgrades {
         swarm.session.profile = "3.4".into();
         if !options.machines {
@@ -222,6 +225,9 @@ impl Driver {
     }
 
     fn heal_all(&mut self) {
+        // Message loss is a fault too. etcd does not retry a forwarded proposal, so each lost one
+        // costs its client a request timeout, and no deadline for the recovery would hold.
+        self.run.lab_mut().world_mut().end_message_loss();
         let members = self.members();
         self.site.heal(&mut self.run, &members);
     }
@@ -288,6 +294,22 @@ impl Driver {
             log: if failures.is_empty() { Vec::new() } else { lab.world().log_tail(usize::MAX) },
             failures,
             trace_hash: lab.trace_hash(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn liveness_is_checked_after_message_loss_has_ended() {
+        for seed in 1..=3 {
+            let mut swarm = Swarm::draw(seed, None);
+            swarm.session.members = 3;
+            swarm.world.network.loss_ppm = 900_000;
+            let report = simulate_swarm(SimOptions::new(seed, 3_000_000), swarm);
+            assert_eq!(report.failures, Vec::<String>::new(), "seed {seed}");
         }
     }
 }

@@ -1,15 +1,15 @@
 //! `$((...))`: bash's 64-bit integer arithmetic over already expanded text.
 
-/// Gives and sets variables; an error is bash's text.
+/// Reads and writes variables. Errors are bash's messages.
 pub(crate) trait Variables {
     fn get(&mut self, name: &str, index: Option<&str>) -> Result<String, String>;
     fn set(&mut self, name: &str, index: Option<&str>, value: i64) -> Result<(), String>;
 }
 
-/// What bash says of each error in an expression, with the place.
+/// The phrase in each of bash's arithmetic errors that introduces the position.
 pub(crate) const ERROR_TOKEN: &str = "error token is";
 
-/// An error as a command tells it: with its own name, if it lies in the expression.
+/// Prefixes the command's name to an error, if the error is in the expression itself.
 pub(crate) fn told_by(command: &str, error: String) -> String {
     if error.contains(ERROR_TOKEN) { format!("{command}: {error}") } else { error }
 }
@@ -38,7 +38,7 @@ const BINARY: [(&str, u8); 19] = [
 
 const ASSIGN: [&str; 11] = ["<<=", ">>=", "+=", "-=", "*=", "/=", "%=", "&=", "^=", "|=", "="];
 
-/// Deepest nesting, of variables that name others too.
+/// Maximum nesting depth, including variables that refer to other variables.
 const DEPTH_MAX: u32 = 100;
 
 /// Evaluates; the error is bash's text.
@@ -64,7 +64,7 @@ fn evaluate_in(text: &str, variables: &mut dyn Variables, depth: u32) -> Result<
     })
 }
 
-/// What is wrong: with the token that shows it, or a whole message.
+/// An error: a reason with the offending token, or a complete message.
 enum Fault {
     Here(String, String),
     Plain(String),
@@ -76,14 +76,15 @@ struct Arith<'a> {
     text: &'a str,
     at: usize,
     depth: u32,
-    /// Where the last operator stands.
+    /// Position of the last operator.
     operator_at: usize,
-    /// Deeper than zero nothing is assigned: the other side of `&&`, `||` or `?` decided.
+    /// Above zero while parsing a short-circuited operand of `&&`, `||` or `?`, which assigns
+    /// nothing.
     skipped: u32,
     variables: &'a mut dyn Variables,
 }
 
-/// What can be assigned to.
+/// An assignment target.
 struct Place {
     name: String,
     index: Option<String>,
@@ -152,7 +153,7 @@ impl<'a> Arith<'a> {
         Ok(value)
     }
 
-    /// Reads a side that does not count, and assigns nothing there.
+    /// Parses an operand, suppressing its assignments unless `counts` is set.
     fn side(&mut self, counts: bool, read: impl FnOnce(&mut Self) -> Evaluated) -> Evaluated {
         self.skipped += u32::from(!counts);
         let value = read(self);
@@ -184,7 +185,7 @@ impl<'a> Arith<'a> {
     fn operator(&mut self) -> Option<(&'static str, u8)> {
         self.blanks();
         let found = BINARY.into_iter().find(|(op, _)| self.rest().starts_with(op));
-        // `+=` and its like belong to a variable, which has looked at them.
+        // Compound assignments such as `+=` are parsed with their variable.
         found.filter(|_| !ASSIGN[..10].iter().any(|op| self.rest().starts_with(op)))
     }
 
@@ -292,7 +293,7 @@ impl<'a> Arith<'a> {
         }
     }
 
-    /// A name here, with its index.
+    /// Parses a variable name and its optional subscript.
     fn place(&mut self) -> Result<Place, Fault> {
         let rest = self.rest();
         let end = rest.find(|c| !is_word(c)).unwrap_or(rest.len());

@@ -4,12 +4,12 @@ use std::borrow::Cow;
 
 use crate::lang::ast::{Part, Word};
 
-/// Words that one word may become.
+/// Maximum number of words that one word may expand to.
 const WORDS_MAX: usize = 100_000;
 /// Deepest nesting.
 const DEPTH_MAX: u32 = 20;
 
-/// A character that was typed as it is, or something that braces leave alone.
+/// An unquoted character, or a word part that brace expansion does not touch.
 #[derive(Clone)]
 enum Atom {
     Char(char),
@@ -57,7 +57,7 @@ fn is(atom: &Atom, wanted: char) -> bool {
     matches!(atom, Atom::Char(c) if *c == wanted)
 }
 
-/// All that the atoms stand for; None if that is too much.
+/// All expansions of the atoms; `None` if a limit is exceeded.
 fn alternatives(atoms: &[Atom], depth: u32) -> Option<Vec<Vec<Atom>>> {
     if depth > DEPTH_MAX {
         return None;
@@ -85,7 +85,7 @@ fn alternatives(atoms: &[Atom], depth: u32) -> Option<Vec<Vec<Atom>>> {
     Some(vec![atoms.to_vec()])
 }
 
-/// Where the group closes that opens here, and its own commas.
+/// The positions of the closing brace and the top-level commas of the group that starts at `open`.
 fn group(atoms: &[Atom], open: usize) -> Option<(usize, Vec<usize>)> {
     let (mut depth, mut commas) = (0, Vec::new());
     for (at, atom) in atoms.iter().enumerate().skip(open) {
@@ -100,7 +100,7 @@ fn group(atoms: &[Atom], open: usize) -> Option<(usize, Vec<usize>)> {
     None
 }
 
-/// What stands between braces: a list or a sequence. The inner None is plain text.
+/// Expands the list or sequence between braces. `Some(None)` means that it is plain text.
 #[allow(clippy::option_option, clippy::type_complexity)]
 fn middles(
     inner: &[Atom],

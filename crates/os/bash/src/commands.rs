@@ -1,5 +1,5 @@
-//! What can be started on a machine with this shell: the shell itself, its builtins by their names,
-//! scripts, and the tools beside it.
+//! Command lookup and execution on a machine with this shell: the shell itself, builtins run as
+//! programs, scripts and tools.
 
 use std::rc::Rc;
 
@@ -13,35 +13,35 @@ use proto::{Profile, Release};
 use crate::shell::{Run, Shell};
 use crate::{builtins, interp, sh};
 
-/// Hears the time, the words and the status of each tool that has ended.
+/// Called with the time, arguments and exit status of each tool that exits.
 pub type Ended = Rc<dyn Fn(Micros, &[ByteString], i32)>;
 
 /// The programs of a machine, as its shell finds and starts them.
 pub struct Commands {
-    /// Of etcd and its tools.
+    /// The profile of etcd and its tools.
     pub profile: Profile,
     /// The tools by name.
     pub tools: fn(&str, Profile) -> Option<Program>,
     /// Programs that real machines have and this one has not. Their names answer
     /// `NAME: not in this lab` with status 127 instead of pretending that they do not exist.
     pub absent: &'static [&'static str],
-    /// The same for those that every machine has: they are found, but not here.
+    /// Like `absent`, for standard programs: a lookup finds them, but they cannot be run.
     pub usual: &'static [&'static str],
-    /// etcd and its tools came with the machine; elsewhere they are downloaded.
+    /// Whether etcd and its tools are preinstalled. If not, they must be downloaded.
     pub has_etcd: bool,
     pub ended: Ended,
 }
 
-/// What an archive of etcd has.
+/// The programs in an etcd release archive.
 const OF_ETCD: [&str; 3] = ["etcd", "etcdctl", "etcdutl"];
 
 /// Virtual time that it takes to start a program.
 const START_US: u64 = 500;
 
-/// Status of what there is no program for.
+/// Exit status for a command that is not found.
 const NOT_THERE: i32 = 127;
 
-/// The name behind `/usr/bin/` or `/bin/`.
+/// The name without a leading `/usr/bin/` or `/bin/`.
 fn base(name: &str) -> &str {
     name.strip_prefix("/usr/bin/").or(name.strip_prefix("/bin/")).unwrap_or(name)
 }
@@ -49,13 +49,13 @@ fn base(name: &str) -> &str {
 /// Builtins that are programs, too.
 const TWINS: [&str; 8] = ["[", "echo", "false", "kill", "printf", "pwd", "test", "true"];
 
-/// What the words of a process mean.
+/// The result of resolving a command name.
 enum Meant {
     Tool(Program, Release),
-    /// A file that is there, or is looked for.
+    /// A path to a file, which may not exist.
     File(String),
     Builtin,
-    /// Real machines have it.
+    /// A real program that the lab does not support.
     Absent,
     Nothing,
 }
@@ -81,7 +81,7 @@ impl Commands {
     fn meant(&self, process: &Process) -> Meant {
         let name = &*process.name();
         let file = match name.contains('/') {
-            // Whatever somebody has put in its place is meant, not what the machine came with.
+            // A file at that path takes precedence over the preinstalled program.
             true => Some(name.to_string()).filter(|_| {
                 let is_usual = self.find(base(name)).is_some() || TWINS.contains(&base(name));
                 !is_usual || process.files().node(&process.path(name)).is_ok()
@@ -109,8 +109,8 @@ impl Commands {
     }
 }
 
-/// The file that a name means, of those that somebody may run; none if what the machine came with is found
-/// before.
+/// Searches `PATH` for a file that the user may execute. Returns `None` if a preinstalled program
+/// comes first.
 fn in_path(
     kernel: &dyn Kernel,
     path: &str,

@@ -1,7 +1,8 @@
-//! A shell at a terminal that another program has begun: `bash` at a prompt, or `sh` in a container by `kubectl exec -it`.
+//! An interactive shell started by another program: `bash` at a prompt, or `sh` in a container
+//! through `kubectl exec -it`.
 //!
-//! It reads byte by byte, since what follows a command is the input of its programs. Left out: a history and a line
-//! editor of its own, and Ctrl-C, which ends the shell together with what it runs.
+//! It reads byte by byte, so that input after a command is left for that command. It has no history
+//! or line editor, and Ctrl-C ends the shell together with the running command.
 
 use posix::{Fd, Io, Process, User};
 
@@ -9,18 +10,18 @@ use crate::lang::Reading;
 use crate::lang::ast::List;
 use crate::shell::{Flow, Shell};
 
-/// Its prompt for the rest of a command.
+/// The continuation prompt.
 const MORE: &str = "> ";
 
-/// What somebody has entered.
+/// One unit of user input.
 enum Entered {
     Command(List),
-    /// What is no command, with the status that this leaves.
+    /// A syntax error, with its exit status.
     Wrong(i32),
     End,
 }
 
-/// Answers until `exit` or the end of the input; its status.
+/// Runs commands until `exit` or end of input, and returns the exit status.
 pub(crate) async fn run(shell: Shell, process: &Process) -> i32 {
     let mut shell = shell.at_prompt(false);
     let (io, depth) = (&process.io, shell.depth);

@@ -1,4 +1,4 @@
-//! Expansion of words: substitutions, field splitting, globbing. What `$name` and `${...}` stand for is in
+//! Word expansion: substitutions, field splitting and globbing. Parameter expansion is in
 //! [`crate::params`].
 
 use std::borrow::Cow;
@@ -218,7 +218,7 @@ impl Shell {
         }
     }
 
-    /// `<(...)`: a file that leads to a process, which runs beside this shell.
+    /// `<(...)` and `>(...)`: starts a concurrent process and returns the path of a pipe to it.
     fn process_file(&mut self, list: Rc<List>, writes: bool, io: &Io) -> String {
         let (writer, reader) = pipe(PIPE_BYTES);
         let (own, io) = match writes {
@@ -240,7 +240,7 @@ impl Shell {
         self.evaluate_for(None, text, io).await
     }
 
-    /// The same for a command that names itself in errors of the expression.
+    /// Like `evaluate`, but prefixes errors in the expression with the command's name.
     pub(crate) async fn evaluate_for(
         &mut self,
         command: Option<&str>,
@@ -279,7 +279,7 @@ fn only_read(list: &List) -> Option<&Word> {
     }
 }
 
-/// What a command printed, as a word has it.
+/// Converts a command's output to a word, dropping NULs and trailing newlines.
 fn output_text(bytes: &[u8]) -> String {
     let end = bytes.iter().rposition(|byte| *byte != b'\n').map_or(0, |at| at + 1);
     match bytes[..end].contains(&0) {
@@ -325,7 +325,7 @@ fn split(pieces: &[Piece], ifs: &str) -> Vec<Field> {
                     open = true;
                     continue;
                 }
-                // Blanks around one other separator belong to it.
+                // Whitespace around a non-whitespace separator is part of that separator.
                 let mut hard = !c.is_whitespace();
                 while let Some(next) = chars.peek().copied() {
                     if !ifs.contains(next) || (hard && !next.is_whitespace()) {

@@ -1,4 +1,4 @@
-//! What `set` and `shopt` turn on and off.
+//! The shell options of `set` and `shopt`.
 
 use posix::Effect;
 
@@ -6,12 +6,12 @@ use posix::Effect;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Switch(usize);
 
-/// What stands in the table.
+/// The definition of an option.
 pub(crate) struct Row {
     pub(crate) name: &'static str,
-    /// Of `set -x`.
+    /// The short form, such as `x` for `set -x`.
     pub(crate) letter: Option<char>,
-    /// At first.
+    /// The default value.
     pub(crate) is_on: bool,
     pub(crate) effect: Effect,
 }
@@ -62,36 +62,36 @@ pub(crate) const NOCASEGLOB: Switch = switch("nocaseglob");
 pub(crate) const NOCASEMATCH: Switch = switch("nocasematch");
 pub(crate) const NULLGLOB: Switch = switch("nullglob");
 
-/// So many of the table are options of `set`; those of `shopt` follow.
+/// The number of `set` options at the start of the table. The `shopt` options follow.
 const SET_COUNT: usize = 27;
 
-/// What `set -o` and `shopt` show, in their order.
+/// All options, in the order that `set -o` and `shopt` list them.
 const SWITCHES: &[Row] = &[
     set("allexport", 'a', Effect::Obeyed),
     Row { is_on: true, ..set("braceexpand", 'B', Effect::Obeyed) },
-    // The console's line has an editor of its own.
+    // The console provides line editing.
     named("emacs", false, Effect::Idle),
     set("errexit", 'e', Effect::Obeyed),
     set("errtrace", 'E', Effect::Obeyed),
     set("functrace", 'T', Effect::Obeyed),
-    // Where a program is found never changes.
+    // Command locations are never cached.
     Row { is_on: true, ..set("hashall", 'h', Effect::Idle) },
     set("histexpand", 'H', Effect::Obeyed),
     named("history", false, Effect::Idle),
     named("ignoreeof", false, Effect::Idle),
     named("interactive-comments", true, Effect::Absent),
     set("keyword", 'k', Effect::Absent),
-    // Every background job has a group of its own.
+    // Every background job always gets its own process group.
     set("monitor", 'm', Effect::Idle),
     set("noclobber", 'C', Effect::Obeyed),
     set("noexec", 'n', Effect::Obeyed),
     set("noglob", 'f', Effect::Obeyed),
-    // The real shell takes it and does nothing.
+    // bash also accepts and ignores it.
     named("nolog", false, Effect::Idle),
     set("notify", 'b', Effect::Idle),
     set("nounset", 'u', Effect::Obeyed),
     set("onecmd", 't', Effect::Absent),
-    // There are no links.
+    // `cd` and `pwd` never resolve links.
     set("physical", 'P', Effect::Idle),
     named("pipefail", false, Effect::Obeyed),
     named("posix", false, Effect::Absent),
@@ -99,7 +99,7 @@ const SWITCHES: &[Row] = &[
     set("verbose", 'v', Effect::Obeyed),
     named("vi", false, Effect::Idle),
     set("xtrace", 'x', Effect::Obeyed),
-    // Of `shopt`. What changes only how a line is edited, completed and remembered has nothing to change.
+    // `shopt` options. Those that affect only line editing, completion or history are ignored.
     named("autocd", false, Effect::Absent),
     named("assoc_expand_once", false, Effect::Absent),
     named("cdable_vars", false, Effect::Absent),
@@ -159,7 +159,7 @@ const SWITCHES: &[Row] = &[
     named("xpg_echo", false, Effect::Absent),
 ];
 
-/// Which of them are on.
+/// The set of enabled options.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Switches(u128);
 

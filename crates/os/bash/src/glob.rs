@@ -2,12 +2,12 @@
 
 use posix::{Files, carry, path, pattern, uncarry};
 
-/// What `shopt` says of it.
+/// The `shopt` options that affect globbing.
 #[derive(Clone, Copy)]
 pub(crate) struct Wish {
     /// Names that begin with a dot are found too.
     pub(crate) hidden: bool,
-    /// Upper and lower case are the same.
+    /// Ignore case.
     pub(crate) fold: bool,
 }
 

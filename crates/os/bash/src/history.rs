@@ -1,11 +1,12 @@
-//! What was typed at a terminal's prompt, and `!!`, `!n`, `!-n` and `!word` at the beginning of a
-//! line. Left out: every other form of history expansion; there `!` is plain text.
+//! Command history, and expansion of `!!`, `!n`, `!-n` and, at the start of a line, `!word`.
+//!
+//! Other forms of history expansion are left out; in those, `!` is plain text.
 
 use std::collections::VecDeque;
 
 #[derive(Debug, Default)]
 pub(crate) struct History {
-    /// Number of the first one that is still there, less one.
+    /// The number of lines dropped from the front.
     gone: usize,
     lines: VecDeque<String>,
 }
@@ -34,11 +35,11 @@ impl History {
         *self = History::default();
     }
 
-    /// The line with its events replaced; None if there is none. The error is the event that was not
+    /// Expands history events in a line; `None` if it has none. The error is the event that was not
     /// found.
     ///
-    /// Single quotes, `'…'` and `$'…'`, keep their text as it is, double quotes do not, and what
-    /// follows a backslash is no event, as in bash 5.2.
+    /// As in bash 5.2, single quotes (`'…'` and `$'…'`) and backslashes prevent expansion, but
+    /// double quotes do not.
     pub(crate) fn expand(&self, line: &str) -> Result<Option<String>, String> {
         let (mut out, mut rest, mut double, mut changed) = (String::new(), line, false, false);
         while let Some(c) = rest.chars().next() {

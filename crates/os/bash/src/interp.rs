@@ -1,7 +1,7 @@
 //! The interpreter: runs lists, pipelines and compound commands.
 //!
-//! Each pipeline element and background job is a process and a task of the executor. Killing a shell
-//! kills what it waits for in the foreground; background jobs live on.
+//! Each pipeline element and background job is a process and an executor task. Killing a shell
+//! kills its foreground processes; background jobs keep running.
 
 mod compound;
 mod simple;
@@ -28,7 +28,7 @@ pub(crate) const PIPE_BYTES: usize = 1 << 16;
 
 type Running<'a> = Pin<Box<dyn Future<Output = Run> + 'a>>;
 
-/// A task that dies with the one who waits for it.
+/// A subshell's task, which is killed when this handle is dropped.
 pub(crate) struct Child {
     kernel: Rc<dyn Kernel>,
     task: TaskId,
@@ -56,7 +56,7 @@ impl Drop for Finish {
     }
 }
 
-/// What a subshell is there for.
+/// The code that a subshell runs.
 enum Work {
     List(Rc<List>),
     Command(Rc<Command>),
@@ -79,7 +79,7 @@ pub(crate) fn spawn_list(shell: Shell, list: Rc<List>, io: Io) -> Child {
     spawn_child(shell, Work::List(list), io)
 }
 
-/// Runs a list beside the shell, which does not wait for it. Gives its pid.
+/// Runs a list concurrently without waiting for it. Returns its pid.
 pub(crate) fn spawn_free(shell: Shell, list: Rc<List>, io: Io) -> u32 {
     let pid = shell.proc.pid;
     spawn(shell, Work::List(list), io, Job::new(0, pid, String::new()));
@@ -93,7 +93,7 @@ fn spawn_child(shell: Shell, work: Work, io: Io) -> Child {
     Child { kernel, task, job }
 }
 
-/// Starts a subshell as a task, which tells `job` how it ended.
+/// Starts a subshell as a task and records its exit status in `job`.
 fn spawn(mut shell: Shell, work: Work, io: Io, job: Rc<Job>) -> TaskId {
     let (kernel, proc) = (shell.kernel.clone(), shell.proc.clone());
     let done = Finish(job);
@@ -116,14 +116,15 @@ fn spawn(mut shell: Shell, work: Work, io: Io, job: Rc<Job>) -> TaskId {
     })
 }
 
-/// One simple command: a shell that has nothing else to do gives it its own process.
+/// Whether this is a single simple command, which can replace a shell that has nothing else to do.
 fn is_simple(and_or: &AndOr) -> bool {
     let [command] = and_or.first.commands.as_slice() else { return false };
     let simple = matches!(command.kind, Kind::Simple { .. });
     simple && and_or.rest.is_empty() && !and_or.first.negated
 }
 
-/// Whether a failure of it counts for `set -e`: other compound commands fail by what is in them.
+/// Whether the pipeline's failure triggers `set -e`. Other compound commands trigger it only
+/// through the commands inside them.
 fn can_fail(pipeline: &Pipeline) -> bool {
     let [command] = pipeline.commands.as_slice() else { return !pipeline.commands.is_empty() };
     matches!(command.kind, Kind::Simple { .. } | Kind::Subshell(_) | Kind::Arith(_) | Kind::Test(_))
@@ -178,7 +179,8 @@ impl Shell {
         Ok(status)
     }
 
-    /// A pipeline; whoever asks how it ends is not surprised by its failure.
+    /// Runs a pipeline. If its status is tested or negated, a failure does not trigger `set -e` or
+    /// the ERR trap.
     async fn asked(&mut self, pipeline: &Pipeline, io: &Io, is_asked: bool) -> Run {
         let before = self.asked;
         self.asked |= is_asked || pipeline.negated;
@@ -189,7 +191,7 @@ impl Shell {
 
     async fn pipeline(&mut self, pipeline: &Pipeline, io: &Io) -> Run {
         let began_us = self.kernel.now_us();
-        // What is timed is not the last thing that this shell does.
+        // A timed command cannot replace the shell, which must print the time afterwards.
         self.exec &= pipeline.timed.is_none();
         let status = match pipeline.commands.as_slice() {
             [] => 0,
@@ -281,8 +283,8 @@ impl Shell {
         Ok(end.status())
     }
 
-    /// Waits for what runs in the foreground. A signal that ends this shell, which has last words to
-    /// say, does not wait for it.
+    /// Waits for a foreground program. Returns early on a fatal signal if the shell has an EXIT
+    /// trap to run.
     async fn waits(&self, program: impl Future<Output = End>) -> End {
         let (mut program, mut signal) = (pin!(program), pin!(self.proc.until_trapped()));
         let has_last_words = self.traps.contains_key(&crate::traps::EXIT);
@@ -344,7 +346,7 @@ impl Shell {
     }
 }
 
-/// What `time` prints. Programs take virtual time but no processor's.
+/// The output of `time`. Programs take virtual time but no CPU time.
 fn timed(took_us: u64, posix: bool) -> String {
     let (seconds, ms) = (took_us / 1_000_000, took_us / 1_000 % 1_000);
     if posix {

@@ -1,12 +1,13 @@
 //! The console's language: a subset of bash 5.2, and its builtins.
 //!
-//! A [`Shell`] runs on any machine that programs can run on ([`posix::Kernel`]): it is a process there,
-//! and so is every part of a pipeline. [`Commands`] says how it finds and starts what a word names; the
-//! tools beside it are given to it by name. [`scan`] glances at a line that may be unfinished.
+//! A [`Shell`] runs as a process on any [`posix::Kernel`], and so does each element of a pipeline.
+//! [`Commands`] resolves and starts commands, and is given a function that looks up tools by name.
+//! [`scan`] analyses a line that may be incomplete.
 //!
-//! Messages are bash 5.2's in interactive wording: `bash: foo: command not found`, without the
-//! `line 1:` that a script would add. What the real shell has and this one has not says so: `select`,
-//! `coproc`, the patterns of `extglob`, references, and options in [`flags`] and in the tables of builtins.
+//! Messages use bash 5.2's interactive wording: `bash: foo: command not found`, without the `line
+//! 1:` that a script would add. Missing features are reported as unsupported: `select`, `coproc`,
+//! `extglob` patterns, name references, and the options so marked in [`flags`] and in the table of
+//! builtins.
 
 mod arith;
 mod braces;

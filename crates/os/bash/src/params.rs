@@ -1,6 +1,6 @@
-//! What `$name` and `${...}` stand for.
+//! Parameter expansion: `$name` and `${...}`.
 //!
-//! Left out: `@P`, `@A`, `@a`, `@K` and `@k` of a transformation.
+//! Left out: the transformations `@P`, `@A`, `@a`, `@K` and `@k`.
 
 use posix::pattern::Anchor;
 use posix::{Io, pattern};
@@ -85,7 +85,8 @@ impl Shell {
                 }
                 match self.item(name, &index) {
                     Ok(value) => Chosen::One(value),
-                    // There is nothing before the first one, which is said and goes on.
+                    // A negative index before the first element is reported, but execution
+                    // continues.
                     Err(error) if error.ends_with(BAD_SUBSCRIPT) => {
                         self.complain(io, format!("{name}: {BAD_SUBSCRIPT}")).await;
                         if self.switches.has(ERREXIT) {
@@ -102,7 +103,7 @@ impl Shell {
         })
     }
 
-    /// What `${!name}` leads to: a name and an index.
+    /// Resolves `${!name}` to a name and an index.
     async fn target(&mut self, param: &Param, io: &Io) -> Result<(String, Option<Index>), Flow> {
         let value = match self.chosen(&param.name, param.index.as_ref(), io).await? {
             Chosen::One(value) => value,
@@ -156,7 +157,8 @@ impl Shell {
         }
         let is_unset = match &chosen {
             Chosen::One(value) => value.is_none(),
-            // Only its length is missed, and that of a text, too.
+            // For lists, `set -u` applies only to the length of a variable that is not an assigned
+            // array.
             Chosen::Many { .. } => {
                 let is_array = || {
                     let variable = self.vars.get(&name);
@@ -174,14 +176,14 @@ impl Shell {
                 _ => name,
             };
             self.complain(io, format!("{shown}{UNBOUND}")).await;
-            // Bash goes on behind the line where the length of an array is missed.
+            // For the length of an unset array, bash aborts only the current line.
             return Err(match chosen {
                 Chosen::One(_) => Flow::Fatal(self.fatal_status),
                 Chosen::Many { .. } => self.abandon(),
             });
         }
         match chosen {
-            // Of nothing there is no part, whatever its length.
+            // Any slice of an unset parameter is empty.
             Chosen::One(None) if matches!(param.op, ParamOp::Slice { .. }) => {
                 Ok(vec![piece("", quoted, !quoted)])
             }
@@ -271,7 +273,7 @@ impl Shell {
         Some(first.into_iter().chain(chosen).take(most).collect())
     }
 
-    /// What an operator makes of one value.
+    /// Applies an operator to one value.
     async fn changed(&mut self, op: &ParamOp, value: String, io: &Io) -> Result<String, Flow> {
         let fold = self.switches.has(NOCASEMATCH);
         Ok(match op {
@@ -336,7 +338,7 @@ impl Shell {
         })
     }
 
-    /// What stands in the place of a match: an unquoted `&` is the match.
+    /// Expands the replacement of `${v/p/r}`. An unquoted `&` becomes `None`, meaning the match.
     async fn replacement(&mut self, word: &Word, io: &Io) -> Result<Vec<Option<String>>, Flow> {
         let mut parts = vec![Some(String::new())];
         for piece in self.pieces(word, false, io).await? {
@@ -424,7 +426,7 @@ fn replace(text: &str, pattern: &str, with: &[Option<String>], place: Place, fol
         true => (pattern.to_lowercase(), text.to_lowercase()),
         false => (pattern.to_string(), text.to_string()),
     };
-    // Letters whose other case is longer would move places.
+    // Case folding that changes the byte length would shift the match positions.
     let subject = if folded.len() == text.len() { &folded } else { text };
     let anchor = match place {
         Place::First => Anchor::Times(1),

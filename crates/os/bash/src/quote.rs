@@ -1,4 +1,4 @@
-//! Texts as the shell writes them, so that it reads the same ones back.
+//! Quotes strings so that the shell reads them back unchanged.
 
 /// Characters that mean something to the shell.
 const SPECIAL: &str = " \t\n'\"\\|&;()<>!{}*[]?^$`";
@@ -72,7 +72,7 @@ pub(crate) fn double(text: &str) -> String {
     out + "\""
 }
 
-/// The index of an array by text.
+/// Quotes the key of an associative array.
 pub(crate) fn key(text: &str) -> String {
     if text.is_empty() || is_special(text) || text.contains(is_control) {
         return double(text);

@@ -13,7 +13,7 @@ use crate::shell::{Flow, Shell};
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Mode {
     Read,
-    /// `<>`: it stays as it is and is made if it is missing.
+    /// `<>`: creates the file if it is missing and does not truncate it.
     ReadWrite,
     Write {
         forced: bool,
@@ -85,14 +85,14 @@ pub(crate) async fn apply(
             }
         }
     }
-    // Those of process substitutions among the command's words.
+    // Add the descriptors of the command's process substitutions.
     for (fd, to) in shell.opened.drain(..) {
         io.set(fd, to);
     }
     Ok(Ok(io))
 }
 
-/// The names that lead to something that is open already.
+/// Resolves paths that refer to an open descriptor or the terminal.
 fn special(shell: &Shell, io: &Io, name: &str) -> Option<Result<Fd, FsError>> {
     let fd = match name {
         "/dev/stdin" => 0,
@@ -145,10 +145,10 @@ fn open(shell: &Shell, name: &str, mode: Mode) -> Result<Fd, FsError> {
         _ => files.create(&path, shell.user)?,
     };
     match kind {
-        // Bash opens a directory for reading and the program fails; here the shell says it.
+        // bash opens a directory for reading and lets the program fail; here the shell reports it.
         Kind::Directory => Err(IS_DIRECTORY),
         Kind::Device(device) => Ok(Fd::device(&shell.kernel, device)),
-        // Whoever opens one is led on.
+        // Opening follows links, so this is never one.
         Kind::Link(_) => Err(posix::NOT_FOUND),
         Kind::File(file) => {
             if matches!(mode, Mode::Write { .. }) {

@@ -1,8 +1,9 @@
-//! A glance at a console line that may be unfinished or wrong: the simple commands in it, and where
-//! its end stands. Completion asks about the text before the cursor, the teacher about a whole line.
+//! A tolerant scanner for console lines that may be incomplete or invalid. It finds the simple
+//! commands and the context at the end. Completion scans the text before the cursor; tips scan
+//! whole lines.
 //!
 //! It reads quotes, substitutions, operators, redirections, comments and here-documents as
-//! [`crate::lang`] does, but it never refuses. Words that only a run could tell have no value.
+//! [`crate::lang`] does, but never fails. Words that are known only at run time have no value.
 
 /// Looks a variable up.
 pub type Lookup<'a> = &'a dyn Fn(&str) -> Option<String>;
@@ -27,18 +28,18 @@ pub enum Quote {
     Double,
 }
 
-/// The word at the end, which may be empty. Places are in bytes.
+/// The last word, which may be empty. Positions are in bytes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Current {
     pub start: usize,
-    /// Where what counts of it ends: before a backslash that has nothing to quote.
+    /// The end of the word, excluding a trailing backslash that has nothing to quote.
     pub kept: usize,
     pub value: Option<String>,
     /// The quote that is open.
     pub quote: Quote,
 }
 
-/// What stands at the end.
+/// The syntactic context at the end of the text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Place {
     /// The name of a command, or an assignment before one.
@@ -55,7 +56,7 @@ pub enum Place {
     Nothing,
 }
 
-/// What a glance saw.
+/// The result of a scan.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Scan {
     /// The commands that are finished, in the order in which they end.
@@ -76,7 +77,7 @@ pub fn commands(line: &str, lookup: Lookup<'_>) -> Vec<Simple> {
     reader.done
 }
 
-/// What stands at the end of a text.
+/// Scans a text and reports the context at its end.
 pub fn scan(text: &str, lookup: Lookup<'_>) -> Scan {
     let mut reader = Reader::new(text, lookup);
     reader.run();
@@ -200,7 +201,7 @@ impl Level {
     }
 }
 
-/// `NAME=value` apart.
+/// Splits `NAME=value`.
 pub fn assignment(text: &str) -> Option<(&str, &str)> {
     text.split_once('=').filter(|(name, _)| crate::lang::is_name(name))
 }
@@ -450,7 +451,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Leaves a level; the word around a substitution is known only to a run.
+    /// Leaves a nesting level. A word that contains a substitution is known only at run time.
     fn leave(&mut self) {
         self.end_command();
         let kind = self.levels.pop().map(|level| level.kind);
@@ -523,7 +524,7 @@ impl<'a> Reader<'a> {
         name
     }
 
-    /// A variable's value, unless the shell would split it or look for files.
+    /// Appends a variable's value. The word becomes unknown if the shell would split or glob it.
     fn expand(&mut self, name: &str, quoted: bool) {
         let value = (self.lookup)(name).unwrap_or_default();
         let plain = quoted || !value.contains(|c: char| c.is_whitespace() || "*?[".contains(c));
@@ -594,7 +595,7 @@ mod tests {
     }
 
     #[test]
-    fn a_line_falls_into_its_simple_commands() {
+    fn a_line_is_split_into_simple_commands() {
         for (line, expected) in [
             ("a 'b c' \"d\\\"e\" f\\ g", vec![vec!["a", "b c", "d\"e", "f g"]]),
             (
@@ -616,7 +617,7 @@ mod tests {
     }
 
     #[test]
-    fn the_end_of_a_line_has_a_place() {
+    fn the_context_at_the_end_of_a_line_is_reported() {
         let name = |from, braces| Place::Name { from, braces };
         for (text, place, start, value) in [
             ("", Place::Command, 0, Some("")),

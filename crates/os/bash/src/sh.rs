@@ -21,7 +21,7 @@ pub(crate) async fn sh(process: Process) -> ToolResult {
         words = rest;
         let letters = match word.as_str() {
             "--" => break,
-            // There is no profile to be read, and the lines have an editor of their own.
+            // There is no profile to read, and the console provides line editing.
             "--norc" | "--noprofile" | "--noediting" => continue,
             long if long.starts_with("--") => {
                 let known = ["--posix", "--login", "--rcfile", "--init-file", "--restricted"];
@@ -44,7 +44,7 @@ pub(crate) async fn sh(process: Process) -> ToolResult {
                     reads_stdin = true;
                     continue;
                 }
-                // It is anyway.
+                // A shell on a terminal is already interactive.
                 'i' if has_terminal => continue,
                 'o' => {
                     let Some((name, rest)) = words.split_first() else { continue };

@@ -39,7 +39,7 @@ impl From<Exit> for Flow {
     }
 }
 
-/// How bash ends what it says of a variable that `set -u` misses.
+/// The suffix of bash's error for an unset variable under `set -u`.
 pub(crate) const UNBOUND: &str = ": unbound variable";
 
 /// Longest value of a variable or word.
@@ -65,7 +65,7 @@ pub struct Shell {
     pub(crate) proc: Rc<Proc>,
     /// The group of the processes that it starts in its foreground.
     pub(crate) group: Group,
-    /// Its one program takes its place, as bash does for the last command: they share a process.
+    /// Run the next program in the shell's own process, as bash does for the last command.
     pub(crate) exec: bool,
     /// `$!`.
     pub(crate) last_background: Option<u32>,
@@ -75,49 +75,49 @@ pub struct Shell {
     /// How the background jobs ended that are no longer listed, by pid.
     pub(crate) ended: BTreeMap<u32, End>,
     pub(crate) depth: u32,
-    /// What `set` and `shopt` have changed.
+    /// The options of `set` and `shopt`.
     pub(crate) switches: Switches,
-    /// What they were when it began.
+    /// The options at startup.
     at_first: Switches,
     /// How it reads its commands, as `$-` ends: `c` for `-c`.
     pub(crate) how: &'static str,
-    /// Its status after an error that ends it.
+    /// The exit status after a fatal error.
     pub(crate) fatal_status: i32,
-    /// Somebody asks how the command ends that runs, so its failure ends nothing.
+    /// The current command's status is being tested, so a failure does not trigger `set -e`.
     pub(crate) asked: bool,
-    /// Substitutions around it, and texts of `eval`.
+    /// Nesting depth of substitutions and `eval`.
     pub(crate) nested: u32,
     /// Line of the command that runs.
     pub(crate) line: u32,
     /// Loops around the command that runs, in its function.
     pub(crate) loops: u32,
-    /// Files of `source` that run.
+    /// Nesting depth of `source`.
     pub(crate) sourcing: u32,
     /// Directories of `pushd`, the next one last.
     pub(crate) stack: Vec<ByteString>,
-    /// How many words the command has whose [`Shell::lists`] these are, without its name.
+    /// The number of arguments of the command that [`Shell::lists`] belongs to.
     pub(crate) words_given: usize,
-    /// Functions that run, the innermost last.
+    /// The function call stack, innermost last.
     pub(crate) calls: Vec<String>,
-    /// What variables were before each of them made them its own.
+    /// For each active function, the values that its local variables shadow.
     pub(crate) locals: Vec<BTreeMap<String, Option<Variable>>>,
-    /// What `trap` has set, by the numbers of events.
+    /// Trap commands by event number.
     pub(crate) traps: BTreeMap<i32, String>,
-    /// Those of the shell around a subshell, which it shows until it sets one.
+    /// The parent shell's traps, which a subshell lists until it sets one.
     pub(crate) outer_traps: BTreeMap<i32, String>,
-    /// Traps that run.
+    /// The traps currently running.
     pub(crate) trapping: Vec<i32>,
     /// Status of the last substitution of the command that is being expanded.
     pub(crate) substituted: Option<i32>,
     /// Descriptors of its process substitutions.
     pub(crate) opened: Vec<(u32, Fd)>,
-    /// Arrays among the words of `declare` and its like, by the word's place.
+    /// Array operands of `declare` and its variants, by argument position.
     pub(crate) lists: Vec<(usize, Vec<Item>)>,
     /// Where `getopts` is within a word of several options, and the `OPTIND` that it left.
     pub(crate) getopts: (usize, usize),
     /// Shared with subshells until one of them changes them.
     pub(crate) aliases: Rc<Aliases>,
-    /// What was typed at a terminal's prompt.
+    /// The interactive command history.
     pub(crate) history: Rc<RefCell<History>>,
 }
 
@@ -136,7 +136,7 @@ impl Job {
         Rc::new(Job { number, pid, text, end, waiting })
     }
 
-    /// Says how it ended; the first word counts.
+    /// Records how the job ended. Only the first call has an effect.
     pub(crate) fn finish(&self, end: End) {
         if self.end.get().is_none() {
             self.end.set(Some(end));
@@ -158,7 +158,7 @@ impl Job {
 }
 
 impl Shell {
-    /// The shell that a process is, with its environment and working directory.
+    /// Creates a shell for a process, with its environment and working directory.
     pub fn of(process: &Process) -> Shell {
         let exported = |value: &ByteString| Variable::of(carry(value), true);
         let mut shell = Shell {
@@ -235,7 +235,7 @@ impl Shell {
         };
         self.proc.ignored().into_iter().for_each(|number| proc.trap(number, Some(Trap::Ignored)));
         Process {
-            // It may be the shell's own from now on.
+            // With `exec`, this is the shell's own pid.
             kernel: self.kernel.as_process(proc.pid),
             proc,
             args: args.iter().map(|word| uncarry(word).into()).collect(),
@@ -252,7 +252,7 @@ impl Shell {
 
     /// Prints `bash: text`.
     pub async fn complain(&self, io: &Io, text: impl AsRef<str>) {
-        // A shell without standard error complains to nobody, as bash does.
+        // As in bash, the message is lost if standard error is closed.
         let _ = io.write(2, &uncarry(&format!("bash: {}\n", text.as_ref()))).await;
     }
 
@@ -261,7 +261,7 @@ impl Shell {
         self.fork(Some(self.group))
     }
 
-    /// A copy for a background job: the leader of a group of its own.
+    /// A copy for a background job, as the leader of a new process group.
     pub(crate) fn job_shell(&self) -> Shell {
         self.fork(None)
     }
@@ -283,9 +283,9 @@ impl Shell {
     }
 }
 
-/// For whoever sits in front of it: a prompt, or what looks at a shell between two lines.
+/// The interface for the prompt and for code that inspects the shell between lines.
 impl Shell {
-    /// Somebody enters its lines: it knows aliases, and events at a terminal.
+    /// Makes the shell interactive: enables aliases and, on a terminal, history expansion.
     pub fn at_prompt(mut self, is_terminal: bool) -> Shell {
         self.switches.turn(EXPAND_ALIASES, true);
         self.switches.turn(HISTEXPAND, is_terminal);
@@ -293,11 +293,11 @@ impl Shell {
         self
     }
 
-    /// A line begins, whose programs are this group.
+    /// Starts a new line, whose programs run in `group`.
     pub fn begin_line(&mut self, group: Group) {
         self.group = group;
         self.depth = 0;
-        // What an interrupt has left open.
+        // Reset any state that an interrupted line left behind.
         (self.asked, self.nested, self.loops, self.sourcing) = (false, 0, 0, 0);
         while !self.locals.is_empty() {
             self.leave_scope();
@@ -308,23 +308,23 @@ impl Shell {
         self.lists.clear();
     }
 
-    /// What was typed so far, whose last line ends with a newline.
+    /// Parses the input typed so far. Its last line ends with a newline.
     pub fn read(&self, text: &str) -> Reading {
         lang::read(text, &self.aliases)
     }
 
-    /// What was typed, to whom nothing will be added.
+    /// Parses input that is complete.
     pub fn parse(&self, text: &str) -> Result<List, SyntaxError> {
         lang::parse_with(text, &self.aliases)
     }
 
-    /// A line goes into the history.
+    /// Adds a line to the history.
     pub fn remember(&self, text: &str) {
         self.history.borrow_mut().add(text);
     }
 
-    /// The line with `!!` and its like replaced; None if there is none. The error is the event that was
-    /// not found.
+    /// Applies history expansion, such as `!!`; `None` if the line has none. The error is the event
+    /// that was not found.
     pub fn recall(&self, line: &str) -> Result<Option<String>, String> {
         match self.switches.has(HISTEXPAND) {
             true => self.history.borrow().expand(line),
@@ -332,11 +332,11 @@ impl Shell {
         }
     }
 
-    /// The status with which a line ends. One that has left the shell ends the line and not the host,
-    /// since there is no one to log in again.
+    /// Finishes a line and returns its status. `exit` ends only the line, not the host, because
+    /// there is no way to log in again.
     pub fn end_line(&mut self, run: Run) -> i32 {
         if matches!(run, Err(Flow::Exit(_))) {
-            // The next line has a new shell, as far as its own ways go.
+            // Reset options and traps, as a new shell would.
             self.switches = self.at_first;
             let traps: Vec<i32> = self.traps.keys().copied().collect();
             traps.into_iter().for_each(|number| self.set_trap(number, None));
@@ -345,7 +345,7 @@ impl Shell {
         self.status
     }
 
-    /// Says the last words of a shell that has been left.
+    /// Runs the EXIT trap if the shell is exiting.
     pub async fn end(&mut self, run: Run, io: &Io) -> Run {
         match run {
             Err(Flow::Exit(_)) => Err(Flow::Exit(self.leave(run, io).await)),
@@ -353,7 +353,7 @@ impl Shell {
         }
     }
 
-    /// Names and values, and whether programs see them.
+    /// Each variable's name and value, and whether it is exported.
     pub fn variables(&self) -> impl Iterator<Item = (&str, &str, bool)> {
         let vars = self.vars.iter();
         vars.filter_map(|(name, variable)| {
@@ -375,8 +375,8 @@ impl Shell {
 }
 
 impl Shell {
-    /// What follows from an error that abandons the line: with `set -e` it is the end of the shell, also
-    /// where a failure would be looked at. Errors of arithmetic never are.
+    /// The control flow for an error that aborts the line. With `set -e` the shell exits, even if
+    /// the status is being tested. Arithmetic errors never make it exit.
     pub(crate) fn abandon(&self) -> Flow {
         if self.switches.has(ERREXIT) { Flow::Exit(1) } else { Flow::Abort(1) }
     }

@@ -1,4 +1,4 @@
-//! `trap`: what a shell does at signals, at its end, after failures and around commands.
+//! Traps on signals and on the EXIT, ERR, DEBUG and RETURN events.
 
 use std::pin::Pin;
 
@@ -14,10 +14,10 @@ pub(crate) const DEBUG: i32 = 65;
 pub(crate) const ERR: i32 = 66;
 pub(crate) const RETURN: i32 = 67;
 
-/// Signals that end a shell and let its last trap run first.
+/// Fatal signals that run the EXIT trap first.
 const FATAL: [i32; 3] = [1, 2, SIGTERM];
 
-/// The number of what a word of `trap` names.
+/// Parses a signal or event name.
 pub(crate) fn event(word: &str) -> Option<i32> {
     let upper = word.to_ascii_uppercase();
     match upper.strip_prefix("SIG").unwrap_or(&upper) {
@@ -77,7 +77,7 @@ impl Shell {
         });
     }
 
-    /// Runs the traps of signals that have come.
+    /// Runs the traps of pending signals.
     pub(crate) async fn heed(&mut self, io: &Io) -> Result<(), Flow> {
         while let Some(number) = self.proc.take_trapped() {
             match self.traps.contains_key(&number) {
@@ -111,7 +111,7 @@ impl Shell {
         })
     }
 
-    /// Before a command.
+    /// Runs the DEBUG trap before a command.
     pub(crate) async fn debug(&mut self, io: &Io) -> Result<(), Flow> {
         let is_traced = self.calls.is_empty() || self.switches.has(FUNCTRACE);
         match is_traced && self.traps.contains_key(&DEBUG) && self.trapping.is_empty() {
@@ -120,7 +120,7 @@ impl Shell {
         }
     }
 
-    /// A command has failed, and nobody asked whether it would.
+    /// Handles a failure whose status is not tested: runs the ERR trap and applies `set -e`.
     pub(crate) async fn failed(&mut self, status: i32, io: &Io) -> Run {
         self.status = status;
         if self.calls.is_empty() || self.switches.has(ERRTRACE) {
@@ -129,7 +129,7 @@ impl Shell {
         if self.switches.has(ERREXIT) { Err(Flow::Exit(status)) } else { Ok(status) }
     }
 
-    /// The shell ends: its last trap runs. Gives its status.
+    /// Runs the EXIT trap and returns the shell's exit status.
     pub(crate) async fn leave(&mut self, run: Run, io: &Io) -> i32 {
         let status = interp::finish(run, self);
         self.status = status;

@@ -1,6 +1,6 @@
-//! Variables: texts, arrays by number and by text, their attributes, and those that end with a function.
+//! Variables: strings, indexed and associative arrays, attributes and local scopes.
 //!
-//! Left out: references (`declare -n`).
+//! Left out: name references (`declare -n`).
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -22,10 +22,10 @@ pub(crate) enum Value {
 
 pub(crate) const BAD_SUBSCRIPT: &str = "bad array subscript";
 
-/// An array by text.
+/// An associative array.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Map {
-    /// Each with the number of its first assignment.
+    /// Each value with its insertion order.
     values: BTreeMap<String, (u32, String)>,
     next: u32,
 }
@@ -49,7 +49,7 @@ impl Map {
     }
 }
 
-/// What assignments do to letters.
+/// Case conversion on assignment (`declare -l` and `-u`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Letters {
     Lower,
@@ -63,7 +63,7 @@ pub(crate) struct Variable {
     pub(crate) readonly: bool,
     pub(crate) integer: bool,
     pub(crate) letters: Option<Letters>,
-    /// An array that was declared and never assigned to, which `set -u` misses.
+    /// An array that was declared but never assigned, which `set -u` treats as unset.
     pub(crate) is_bare: bool,
 }
 
@@ -76,7 +76,7 @@ impl Variable {
         Variable { value: Value::List(BTreeMap::new()), ..Variable::default() }
     }
 
-    /// What `$name` stands for.
+    /// The value of `$name`.
     pub(crate) fn text(&self) -> Option<&str> {
         match &self.value {
             Value::Unset => None,
@@ -86,7 +86,7 @@ impl Variable {
         }
     }
 
-    /// `declare -p` and its like, without the name of the command.
+    /// The variable as `declare -p` prints it, without the leading `declare`.
     pub(crate) fn shown(&self, name: &str) -> String {
         let mut letters = String::new();
         let marks = [
@@ -144,7 +144,7 @@ impl Shell {
         self.vars.get(name).and_then(Variable::text)
     }
 
-    /// Sets what the shell itself keeps in variables, whatever their attributes.
+    /// Sets a variable that the shell maintains, ignoring its attributes.
     pub(crate) fn set_var(&mut self, name: &str, value: impl Into<String>) {
         let exports = self.switches.has(ALLEXPORT);
         let variable = self.vars.entry(name.to_string()).or_default();
@@ -179,7 +179,7 @@ impl Shell {
         })
     }
 
-    /// The number that an index stands for; those below zero count from the end.
+    /// Evaluates an array index. Negative indices count from the end.
     fn place(&mut self, name: &str, index: &str) -> Result<i64, String> {
         let bad = || format!("{name}[{index}]: {BAD_SUBSCRIPT}");
         if index.is_empty() {
@@ -241,7 +241,7 @@ impl Shell {
         Ok(())
     }
 
-    /// The value that is kept, by the variable's attributes.
+    /// Applies the variable's attributes to a new value.
     fn made(&mut self, name: &str, value: String, old: Option<String>) -> Result<String, String> {
         let Some(variable) = self.vars.get(name) else {
             return Ok(old.unwrap_or_default() + &value);
@@ -329,7 +329,7 @@ impl Shell {
         Ok(true)
     }
 
-    /// Makes a variable that ends with the function that runs; false outside of any.
+    /// Makes a variable local to the current function. Returns false outside a function.
     pub(crate) fn make_local(&mut self, name: &str) -> bool {
         let Some(scope) = self.locals.last_mut() else { return false };
         if !scope.contains_key(name) {
@@ -338,12 +338,12 @@ impl Shell {
         true
     }
 
-    /// A function begins.
+    /// Opens a function's scope.
     pub(crate) fn enter_scope(&mut self) {
         self.locals.push(BTreeMap::new());
     }
 
-    /// It ends: what it made its own is as it was before.
+    /// Closes a function's scope and restores the variables that it shadowed.
     pub(crate) fn leave_scope(&mut self) {
         for (name, variable) in self.locals.pop().unwrap_or_default() {
             self.restore(name, variable);

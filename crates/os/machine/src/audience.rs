@@ -1,9 +1,9 @@
-//! Who listens to a machine, beside its run: a judge, a teacher. What they hear changes no run.
+//! Observers of a machine, such as checkers and the source of tips. They never affect the run.
 
 use bytes::Bytes;
 use frame::Micros;
 
-/// What happens to a stream of a program.
+/// An event on a program's stream.
 pub enum Traffic<'a> {
     /// It was opened, with this method.
     Opened(&'a str),
@@ -12,7 +12,7 @@ pub enum Traffic<'a> {
     Closed,
 }
 
-/// Listens to a machine; `()` does not.
+/// Observes a machine. `()` ignores everything.
 pub trait Audience {
     /// The console shows this.
     fn printed(&self, now_us: Micros, bytes: &[u8]);
@@ -20,7 +20,7 @@ pub trait Audience {
     /// Something happened to the stream of this number.
     fn stream(&self, now_us: Micros, call: u64, traffic: Traffic<'_>);
 
-    /// A program of that exec waits for a line: what there is to tell a person about it.
+    /// A program of this exec is waiting for input. Returns a tip for the user, if any.
     fn waits(&self, exec: u64) -> Option<String>;
 }
 

@@ -1,6 +1,6 @@
-//! Calls and streams to the cluster, as the processes of a machine hold them.
+//! Outgoing calls and streams from a machine's processes to the cluster.
 //!
-//! Each is known by a number of the machine's own. Dropping one before its end cancels it.
+//! Each has an ID that is unique on this machine. Dropping one before it ends cancels it.
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, VecDeque};
@@ -19,10 +19,10 @@ use crate::Machine;
 use crate::audience::{Audience, Traffic};
 use crate::members::News;
 
-/// Who waits for the end of a member that was started here, and what it has said.
+/// The exit notification and event queue of a member started on this machine.
 type RunsHere = (Completer<MemberEnd>, Rc<News>);
 
-/// What is open.
+/// Outstanding calls, streams and other requests.
 #[derive(Default)]
 pub(crate) struct Calls {
     last: Cell<u64>,
@@ -33,12 +33,12 @@ pub(crate) struct Calls {
     pub(crate) last_edit: Cell<u64>,
     pub(crate) edits: RefCell<BTreeMap<u64, Completer<Option<Bytes>>>>,
     pub(crate) sockets: RefCell<BTreeMap<u64, Completer<Vec<OpenSocket>>>>,
-    /// Which process has made a call, opened a stream or started a member, as long as that lasts.
+    /// The pid that owns each open call, stream or running member.
     pub(crate) owners: RefCell<BTreeMap<u64, u32>>,
 }
 
 impl Calls {
-    /// A number that no other call of this machine has.
+    /// Allocates a call ID.
     pub(crate) fn number(&self) -> u64 {
         self.last.set(self.last.get() + 1);
         self.last.get()
@@ -51,7 +51,7 @@ impl Calls {
 }
 
 struct StreamState {
-    /// At the console where it was opened.
+    /// The observer of the console where the stream was opened.
     audience: Rc<dyn Audience>,
     messages: RefCell<VecDeque<Bytes>>,
     end: RefCell<Option<CallResult>>,

@@ -1,11 +1,13 @@
-//! Data directories of members as folders of the machine.
+//! Exposes members' data directories in the machine's file system.
 //!
-//! Members write to disks of their own; the files here are a copy, fetched when a command names a path in
-//! such a directory (or one above it) and handed back when the command has changed them. So `ls`, `rm`,
-//! `mv` and the offline tools work on a data directory as on any other, and what a member wrote meanwhile
-//! is never lost to a stale copy. Copies are made in the order of turns, so they are the same however
-//! windows are cut. Left out: noticing a command that runs on while a member writes, `/` as a name for
-//! everything, and directories whose names are no text.
+//! Members write to separate simulated disks. The files here are a copy, fetched when a command
+//! names a path in or above a data directory and written back if the command changed them. So `ls`,
+//! `rm`, `mv` and the offline tools work normally, and a stale copy never overwrites a member's
+//! writes. Copies are made in turn order, so they do not depend on how time is divided into
+//! windows.
+//!
+//! Left out: a running command seeing a member's later writes, `/` as a parent of all data
+//! directories, and directory names that are not UTF-8.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,24 +19,24 @@ use posix::{ByteString, DataDirs, Files, Kind, LocalFuture, Time, User, path};
 
 use crate::Machine;
 
-/// What the machine knows of data directories.
+/// The machine's copies of the data directories.
 #[derive(Default)]
 pub(crate) struct DirCopies {
     /// As fetched last, by path.
     known: RefCell<BTreeMap<String, Vec<DiskFile>>>,
     /// Fetched for a command that has not ended.
     touched: RefCell<BTreeSet<String>>,
-    /// A member runs on these, as far as is known.
+    /// Directories that had a running member when last fetched.
     in_use: RefCell<BTreeSet<String>>,
     waiting: RefCell<BTreeMap<u64, Completer<Vec<DataDir>>>>,
 }
 
-/// How often a lock is tried for.
+/// Interval between attempts to take a lock.
 const LOCK_POLL_US: u64 = 50_000;
-/// Of a data directory and all in it: nobody else may look.
+/// Mode of a data directory and its subdirectories: owner only.
 const FOLDER_MODE: u32 = 0o700;
 const MEMBER: &str = "member";
-/// What etcd makes in every data directory.
+/// The subdirectories that etcd creates in every data directory.
 const FOLDERS: [&str; 2] = ["member/snap", "member/wal"];
 
 impl DataDirs for Machine {
@@ -72,7 +74,7 @@ impl Machine {
         if wanted.is_empty() {
             return;
         }
-        // A redirection has been there before its command.
+        // A redirection may have changed files before its command started.
         let dirs = &self.parts.data_dirs;
         let touched = dirs.touched.borrow().clone();
         touched.into_iter().for_each(|path| self.hand_back(path));
@@ -92,7 +94,7 @@ impl Machine {
         }
     }
 
-    /// etcd's tools wait so for the lock on a database.
+    /// Waits until no member uses `path`, as etcd's tools wait for the database lock.
     async fn is_free(&self, path: &[u8]) {
         let in_use = &self.parts.data_dirs.in_use;
         let place = self.outside(path);
@@ -132,20 +134,20 @@ impl Machine {
         (!same).then_some(files)
     }
 
-    /// Makes the folder show what was fetched.
+    /// Updates the local directory to match the fetched files.
     fn show_data_dir(&self, dir: &DataDir) {
         let root = dir.path.as_bytes();
-        // It belongs to whoever runs the member, whoever looks.
+        // The files belong to the member's user, regardless of which user fetches them.
         let owner = self.node(root).map_or(User::ROOT, |node| node.owner);
         if dir.files.is_empty() {
             for gone in self.files_below(&dir.path) {
                 let _ = self.remove_file(&path::join(root, &gone.path));
             }
-            // What somebody has made beside it stays.
+            // Keep other files that users have put in the directory.
             let _ = self.remove_all(&path::join(root, MEMBER));
             return;
         }
-        // A folder for the log alone has none of them.
+        // A dedicated WAL directory has no subdirectories.
         if dir.files.iter().any(|file| file.path.contains('/')) {
             for folder in FOLDERS {
                 let folder = path::join(root, folder);
@@ -170,8 +172,8 @@ impl Machine {
         }
     }
 
-    /// The member's regular files below a directory, in order of their paths, which count from it. What others have put
-    /// beside them, such as a snapshot, is no part of it.
+    /// The member's regular files below a directory, sorted by relative path. Excludes files that
+    /// users have put there, such as a snapshot.
     fn files_below(&self, dir: &str) -> Vec<DiskFile> {
         let file = |(path, kind): (ByteString, Kind)| match kind {
             Kind::File(file) => Some(DiskFile {
@@ -186,7 +188,7 @@ impl Machine {
     }
 }
 
-/// What etcd has made: its folder, or the log alone in one of its own.
+/// Whether etcd owns this file: it is under `member/`, or a WAL file in a dedicated WAL directory.
 fn is_members(path: &str) -> bool {
     let in_log = [".wal", ".wal.tmp", ".wal.broken", ".tmp"].iter().any(|end| path.ends_with(end));
     path.starts_with("member/") || in_log && !path.contains('/')
@@ -204,7 +206,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_path_concerns_a_directory_that_it_lies_in_or_leads_to() {
+    fn a_path_concerns_a_data_dir_if_it_is_inside_or_above_it() {
         let dir = "/var/lib/etcd";
         for (path, yes) in [
             ("/var/lib/etcd", true),

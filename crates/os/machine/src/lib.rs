@@ -1,12 +1,13 @@
-//! A machine: files, processes, the terminal, time and chance, connections to members, and their data
-//! directories.
+//! A simulated machine: files, processes, terminal, time, randomness, connections to members, and
+//! their data directories.
 //!
-//! Its programs know it as a [`posix::Kernel`] and never by this crate. The room that sets it up
-//! (crate `shell`) says what can be started there, listens as its [`Audience`], and drives it: time and
-//! answers go in, [`actor::HostOutput`]s come out. Nothing is shared between two machines, so there
-//! may be any number of them.
+//! Programs see it only as a [`posix::Kernel`] and do not depend on this crate. Crate `host`
+//! creates it, supplies its programs, observes it as an [`Audience`] and drives it: time and
+//! replies go in, [`actor::HostOutput`]s come out. Machines share no state, so there can be any
+//! number of them.
 //!
-//! It mirrors a small Debian. Left out: groups, links, mounts and sessions.
+//! It mirrors a small Debian. Left out: groups, hard links, mounts outside containers, and
+//! sessions.
 
 mod audience;
 mod calls;

@@ -1,4 +1,4 @@
-//! The machine itself: what its parts share, and how its host drives it.
+//! The machine's shared state and the methods its host uses to drive it.
 
 use core::net::Ipv4Addr;
 use std::cell::{Cell, OnceCell, RefCell};
@@ -23,21 +23,21 @@ use crate::table::Table;
 use crate::terminal::Keyboard;
 use crate::tree::Tree;
 
-/// A handle; clones are the same machine, and all handles of one are, whoever looks through them.
+/// A handle to a machine. All handles share its state but may differ in user, console and root.
 #[derive(Clone)]
 pub struct Machine {
     pub(crate) parts: Rc<Parts>,
-    /// Where its user sits.
+    /// The user's console.
     pub(crate) desk: Rc<Desk>,
     user: User,
     release: Release,
-    /// What its files are to whoever is in a container.
+    /// The container's root, if this view is inside one.
     pub(crate) root: Option<Rc<Root>>,
-    /// The process that it is seen by; 0 for nobody's.
+    /// The process that this view belongs to, or 0.
     pub(crate) pid: u32,
 }
 
-/// A console: a terminal with a person, or none.
+/// A console, interactive or not.
 pub(crate) struct Desk {
     pub(crate) is_terminal: bool,
     /// The exec whose output it shows.
@@ -53,7 +53,7 @@ impl Desk {
     }
 }
 
-/// One field for each thing that a machine has; the file of that name works on it.
+/// The machine's state: one field per subsystem, managed by the module of the same name.
 pub(crate) struct Parts {
     name: String,
     pub(crate) address: Option<Ipv4Addr>,
@@ -63,7 +63,7 @@ pub(crate) struct Parts {
     clock: Clock,
     chance: RefCell<ChaCha8Rng>,
     steps: Cell<u32>,
-    /// Of the present turn.
+    /// Outputs of the current turn.
     outputs: RefCell<Vec<HostOutput>>,
     pub(crate) printed_bytes: Cell<usize>,
     pub(crate) tree: RefCell<Tree>,
@@ -82,13 +82,13 @@ impl Parts {
     }
 }
 
-/// Interpreter steps that a process makes in one millisecond of virtual time, so that an endless
-/// loop is a slow process and not the end of the page.
+/// Interpreter steps per millisecond of virtual time. This makes an endless loop a slow process
+/// instead of freezing the page.
 const STEPS_PER_MS: u32 = 200;
 
 impl Machine {
-    /// A machine as it is before anything runs there. Its processes share the seed's stream that has
-    /// its name.
+    /// Creates a machine with no processes. Its random number stream is derived from the seed and
+    /// the machine's name.
     pub fn new(
         options: &HostOptions,
         programs: Box<dyn Programs>,
@@ -129,15 +129,15 @@ impl Machine {
             pid: 0,
         };
         for dir in &options.data_dirs {
-            // A device in the way leaves it out.
+            // Skip the directory if a device is in the way.
             let _ = machine.kernel().make_dirs(dir.as_bytes(), User::ROOT);
             machine.add_data_dir(dir.as_bytes());
         }
         machine
     }
 
-    /// All that ran here is gone at once, without a word. Numbers go on in what stands in its place, so that no
-    /// late answer is taken for another.
+    /// Drops all tasks and pending outputs before `next` replaces this machine. `next` continues
+    /// the call IDs, so that a late reply cannot match a new call.
     pub fn make_way_for(&self, next: &Machine) {
         self.parts.executor.clear();
         self.take_outputs();
@@ -147,7 +147,7 @@ impl Machine {
         }
     }
 
-    /// The same machine from a console of its own.
+    /// The same machine with a new console.
     pub fn at_console(&self, is_terminal: bool, audience: Rc<dyn Audience>) -> Machine {
         Machine { desk: Desk::new(is_terminal, audience), ..self.clone() }
     }
@@ -157,7 +157,7 @@ impl Machine {
         Machine { user, ..self.clone() }
     }
 
-    /// All of it, as root sees it.
+    /// The whole machine as root sees it, outside any container.
     pub(crate) fn whole(&self) -> Machine {
         Machine { user: User::ROOT, root: None, ..self.clone() }
     }
@@ -167,7 +167,7 @@ impl Machine {
         Rc::new(self.clone())
     }
 
-    /// Lets time pass, and all that was waiting for it happen.
+    /// Advances the clock and runs the tasks that are due.
     pub fn advance(&self, now_us: Micros) {
         self.parts.clock.advance(now_us);
         self.run();
@@ -183,12 +183,12 @@ impl Machine {
         self.parts.executor.run_until_stalled();
     }
 
-    /// When time will matter next.
+    /// The deadline of the next timer.
     pub fn next_due_us(&self) -> Option<Micros> {
         self.parts.clock.next_due_us()
     }
 
-    /// An answer to something that a program here has asked for.
+    /// Delivers a reply or event to the program that is waiting for it.
     pub fn answer(&self, input: HostInput) {
         match input {
             HostInput::Message { call, message } => self.stream_message(call, message),
@@ -208,7 +208,7 @@ impl Machine {
             HostInput::Served { .. }
             | HostInput::ServedMessage { .. }
             | HostInput::ServedEnd { .. } => self.visited(input),
-            // These are the console's business.
+            // The console handles these.
             HostInput::Lost
             | HostInput::Exec { .. }
             | HostInput::Interrupt
@@ -235,13 +235,13 @@ impl Machine {
         outputs.push(HostOutput::Print { exec: present, stderr, text });
     }
 
-    /// What came of the turn, which is over.
+    /// Ends the turn and returns its outputs.
     pub fn take_outputs(&self) -> Vec<HostOutput> {
         self.parts.printed_bytes.set(0);
         std::mem::take(&mut self.parts.outputs.borrow_mut())
     }
 
-    /// Says where the jq language is. The first one stays.
+    /// Sets the jq module. Later calls have no effect.
     pub fn set_jq(&self, module: Jq) {
         let _ = self.parts.jq.set(module);
     }

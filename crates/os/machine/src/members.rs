@@ -1,5 +1,4 @@
-//! Members of etcd that programs here have started, the `lab` command, and the editor: what the
-//! machine asks of those around it.
+//! Requests from the machine to the lab: running etcd members, the `lab` command and the editor.
 
 use std::cell::RefCell;
 use std::collections::VecDeque;
@@ -34,7 +33,7 @@ impl Members for Machine {
 }
 
 impl Machine {
-    /// The machine's own path for one that a container has.
+    /// Translates a container path to the machine's path.
     fn outside_text(&self, path: &str) -> String {
         self.outside(path.as_bytes()).text().into_owned()
     }
@@ -77,21 +76,21 @@ impl Machine {
         if let Some((completer, _)) = member {
             completer.complete(end);
         }
-        // A process that stands still does not look at what has become of its member.
+        // A stopped process is not polled, so it would not notice that its member was killed.
         let stopped = self.process_of(process).filter(|proc| was_killed && proc.is_stopped());
         if let Some(proc) = stopped {
             proc.signal(SIGKILL);
         }
     }
 
-    /// Somebody has paused the member itself, or let it go on: its process was stopped or continued.
+    /// The member was paused or resumed from outside. Stops or continues its process to match.
     pub(crate) fn member_paused(&self, process: u64, is_paused: bool) {
         if let Some(proc) = self.process_of(process) {
             proc.set_stopped(is_paused);
         }
     }
 
-    /// Whether a member that was started here leaves no room for a program there.
+    /// Whether a member started here listens on an address that conflicts with `at`.
     pub(crate) fn members_listen(&self, at: Socket) -> bool {
         let members = self.parts.calls.members.borrow();
         members.values().any(|(_, news)| news.listens.iter().any(|own| own.collides(at)))
@@ -113,7 +112,7 @@ impl Machine {
 }
 
 impl Parts {
-    /// Members stand still with their process, and go on with it.
+    /// Pauses or resumes the members that belong to a process.
     pub(crate) fn pause_members(&self, pid: u32, is_paused: bool) {
         let owners = self.calls.owners.borrow();
         for process in self.calls.members.borrow().keys() {
@@ -124,7 +123,7 @@ impl Parts {
     }
 }
 
-/// What a member has said and its program has not heard.
+/// A member's events that its program has not consumed yet.
 #[derive(Default)]
 pub(crate) struct News {
     /// Where it listens.

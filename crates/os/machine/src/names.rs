@@ -1,4 +1,4 @@
-//! Names of machines: `/etc/hosts`, and nothing beside it.
+//! Host name resolution, using only `/etc/hosts`.
 
 use core::net::IpAddr;
 use std::collections::BTreeMap;
@@ -19,7 +19,7 @@ impl Machine {
         all
     }
 
-    /// Names and addresses, as one line after the other has them.
+    /// Name and address pairs, in file order.
     fn entries(&self) -> Vec<(String, String)> {
         let mut all = Vec::new();
         for line in self.hosts_file().lines() {
@@ -32,7 +32,7 @@ impl Machine {
         all
     }
 
-    /// A name on several lines has several.
+    /// All addresses of a name, which may appear on several lines.
     pub(crate) fn addresses_of(&self, name: &str) -> Vec<String> {
         let small = name.to_ascii_lowercase();
         let own = self.entries().into_iter().filter(|(other, _)| *other == small);
@@ -48,7 +48,7 @@ impl Machine {
         String::from_utf8_lossy(&hosts).into_owned()
     }
 
-    /// The address in numbers.
+    /// Resolves a name to an IP address.
     pub(crate) fn address_of(&self, name: &str) -> Option<String> {
         if name.parse::<IpAddr>().is_ok() {
             return Some(name.into());

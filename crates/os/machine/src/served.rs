@@ -12,10 +12,10 @@ use proto::{Metadata, Status};
 
 use crate::Machine;
 
-/// What takes them. Whoever sets the machine up says it.
+/// Handles incoming calls that have no listener. Supplied when the machine is set up.
 pub type Doorkeeper = Box<dyn Fn(Visit)>;
 
-/// What is open.
+/// Open incoming calls and listeners.
 #[derive(Default)]
 pub(crate) struct Served {
     pub(crate) doorkeeper: RefCell<Option<Rc<Doorkeeper>>>,
@@ -30,10 +30,10 @@ impl Served {
     }
 }
 
-/// Who has called somebody that listens, and is not yet taken in.
+/// A listener's backlog of calls that have not been accepted yet.
 #[derive(Default)]
 struct Queue {
-    /// Who takes them in.
+    /// The listening process.
     pid: u32,
     visits: RefCell<VecDeque<Visit>>,
     waker: RefCell<Option<Waker>>,
@@ -42,9 +42,9 @@ struct Queue {
 #[derive(Default)]
 struct State {
     messages: RefCell<VecDeque<Bytes>>,
-    /// No more will come.
+    /// The caller will send no more messages.
     is_over: Cell<bool>,
-    /// Nobody waits for an answer.
+    /// The caller has disconnected.
     is_gone: Cell<bool>,
     wakers: RefCell<Vec<Waker>>,
 }
@@ -60,7 +60,7 @@ impl State {
     }
 }
 
-/// Such a call, as the program that serves it has it. Dropping it ends it.
+/// The server side of an incoming call. Dropping it ends the call.
 pub struct Visit {
     machine: Machine,
     call: u64,
@@ -95,7 +95,7 @@ impl Visit {
         .await
     }
 
-    /// Resolves when whoever called has gone.
+    /// Resolves when the caller has disconnected.
     pub async fn gone(&self) {
         std::future::poll_fn(|cx| {
             if self.state.is_gone.get() {
@@ -181,7 +181,7 @@ impl Listener for Port {
 
 impl Drop for Port {
     fn drop(&mut self) {
-        // Its end hangs up on those who wait.
+        // Dropping the queue ends the calls in the backlog.
         let queue = self.machine.parts.served.listeners.borrow_mut().remove(&self.at);
         self.machine.output(HostOutput::Listen { at: self.at, is_open: false });
         drop(queue);
@@ -208,7 +208,7 @@ impl Machine {
         Ok(Box::new(Port { machine: self.clone(), at, queue }))
     }
 
-    /// Who takes calls from other machines.
+    /// Sets the handler for incoming calls that have no listener.
     pub fn set_doorkeeper(&self, doorkeeper: Doorkeeper) {
         self.parts.served.doorkeeper.replace(Some(Rc::new(doorkeeper)));
     }

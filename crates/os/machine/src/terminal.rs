@@ -1,13 +1,11 @@
-//! The console's keyboard: a terminal in line mode.
+//! The console's keyboard: a terminal in canonical (line) mode.
 //!
-//! Lines wait here until somebody reads them: the shell's prompt, or a program that runs in the
-//! foreground and reads its standard input. So what is entered early is type-ahead, and a pasted
-//! block feeds the programs that it starts. As in a real terminal a read gives at most one line,
-//! Ctrl-C throws away what nobody has read yet, and Ctrl-D is an end of file for one read.
+//! Lines are queued until the shell's prompt or a foreground program reads them. So early input is
+//! type-ahead, and a pasted block feeds the programs that it starts. As in a real terminal, a read
+//! returns at most one line, Ctrl-C discards unread input, and Ctrl-D is end of file for one read.
 //!
-//! What differs: background jobs read end of file, where a real terminal would stop them (SIGTTIN)
-//! until somebody brings them to the foreground. Left out: raw mode, echo and its absence (the page
-//! shows what is typed), and the limit of 4096 bytes a line.
+//! Background jobs read end of file, whereas a real terminal stops them with SIGTTIN. Left out: raw
+//! mode, echo control (the page shows the input), and the limit of 4096 bytes per line.
 
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
@@ -22,7 +20,7 @@ use crate::Machine;
 /// Bytes that the console takes in one millisecond of virtual time.
 const CONSOLE_BYTES_PER_MS: usize = 1 << 18;
 
-/// What was entered at once.
+/// A block of lines entered at once.
 struct Entry {
     exec: u64,
     lines: VecDeque<String>,
@@ -36,7 +34,7 @@ enum Typed {
     End,
 }
 
-/// What the prompt gets.
+/// Input for the prompt.
 pub enum Line {
     /// A line, and whether its entry is over.
     Text { text: String, last: bool },
@@ -44,11 +42,11 @@ pub enum Line {
     End,
 }
 
-/// What was entered and nobody has read yet.
+/// Unread input.
 #[derive(Default)]
 pub struct Keyboard {
     typed: RefCell<VecDeque<Typed>>,
-    /// Of a line of which a program has read a part.
+    /// The remainder of a partly read line.
     rest: RefCell<Vec<u8>>,
     /// The exec whose command runs in the foreground; 0 while the prompt reads.
     running: Cell<u64>,
@@ -79,13 +77,13 @@ impl Keyboard {
         self.typed.borrow_mut().retain(other);
     }
 
-    /// Some lines of this entry wait.
+    /// Whether this exec's entry is next in the queue.
     pub fn holds(&self, exec: u64) -> bool {
         let typed = self.typed.borrow();
         matches!(typed.front(), Some(Typed::Entry(entry)) if entry.exec == exec)
     }
 
-    /// Those of which lines wait.
+    /// The execs that have unread lines.
     pub fn entries(&self) -> Vec<u64> {
         let exec = |typed: &Typed| match typed {
             Typed::Entry(entry) => Some(entry.exec),
@@ -103,7 +101,7 @@ impl Keyboard {
         self.readers.get() > 0
     }
 
-    /// From here on programs of that exec read, or, if it is 0, the prompt.
+    /// Directs input to the programs of `exec`, or to the prompt if it is 0.
     pub fn set_running(&self, exec: u64) {
         self.rest.borrow_mut().clear();
         self.running.set(exec);
@@ -121,8 +119,8 @@ impl Keyboard {
         }
     }
 
-    /// Takes the next line, as a command's beginning or as something that the command of `by` reads.
-    /// The second is what to tell if the whole entry was read so.
+    /// Takes the next line, either to start a command or as input for the command of `by`. Also
+    /// returns the output to emit if that command has consumed the whole entry.
     fn take(&self, by: Option<u64>) -> Option<(Line, Option<HostOutput>)> {
         let mut typed = self.typed.borrow_mut();
         let Typed::Entry(entry) = typed.front_mut()? else {
@@ -176,7 +174,7 @@ impl Machine {
         self.desk.exec.set(exec);
     }
 
-    /// Throws away what nobody has read. Entries that are not of the command that runs end here.
+    /// Discards unread input and completes every entry except that of the running command.
     pub fn flush_keyboard(&self, running: u64) {
         self.keyboard().rest.borrow_mut().clear();
         for typed in std::mem::take(&mut *self.keyboard().typed.borrow_mut()) {

@@ -1,7 +1,9 @@
-//! The machine's files, in memory: directories, regular files and a few devices.
+//! The machine's in-memory file system: directories, regular files, symbolic links and a few
+//! devices.
 //!
-//! Whoever is not root may do what owners and modes say. Links lead on from every part of a path.
-//! Containers see a part of it ([`posix::Root`]). Left out: groups that are no user's own, and hard links.
+//! Owners and modes are enforced for all users except root. Links are followed in every path
+//! component. Containers see a subtree ([`posix::Root`]). Left out: supplementary groups and hard
+//! links.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -20,14 +22,14 @@ use crate::Machine;
 /// Largest sum of file sizes.
 const CAPACITY_BYTES: usize = 64 << 20;
 
-/// Modes of what is made: nobody has changed the usual umask.
+/// Modes of new nodes, with the default umask.
 const DIRECTORY_MODE: u32 = 0o755;
 const FILE_MODE: u32 = 0o644;
 const DEVICE_MODE: u32 = 0o666;
-/// What every machine has.
+/// Directories that every machine has.
 const FOLDERS: &str = "/ /dev /etc /etc/systemd /etc/systemd/system /home /mnt /opt /root /run /srv /tmp /usr /usr/bin /usr/local /usr/local/bin \
                        /usr/local/sbin /usr/sbin /var /var/lib /var/log /var/tmp";
-/// Everybody may write to `/tmp`, and nobody remove what is another's.
+/// `/tmp` is world-writable and sticky.
 const TMP_MODE: u32 = 0o1777;
 const LINK_MODE: u32 = 0o777;
 const ROOT_HOME_MODE: u32 = 0o700;
@@ -37,11 +39,11 @@ const STICKY: u32 = 0o1000;
 #[derive(Debug)]
 pub(crate) struct Tree {
     nodes: BTreeMap<ByteString, Node>,
-    /// There is a link somewhere: most machines never have one, and paths are theirs as they stand.
+    /// Whether a link has been created. Most machines have none and skip link resolution.
     has_links: bool,
 }
 
-/// After so many links a path leads nowhere.
+/// Maximum number of links followed in one path.
 const LINKS_MAX: u32 = 40;
 
 fn directory(owner: User, now_us: u64) -> Node {
@@ -85,14 +87,14 @@ impl Tree {
         Tree { nodes, has_links: false }
     }
 
-    /// Something was made or removed next to a path.
+    /// Updates the modification time of the parent directory.
     fn changed(&mut self, path: &[u8], now_us: u64) {
         if let Some(node) = self.nodes.get_mut(parent(path)) {
             node.changed_us = now_us;
         }
     }
 
-    /// The path without links; the last part stays as it is unless it is followed, too.
+    /// Resolves links in a path. The last component is resolved only if `follows` is set.
     fn real(&self, path: &[u8], follows: bool) -> Result<ByteString, FsError> {
         let mut path = ByteString::from(path);
         for _ in 0..LINKS_MAX {
@@ -103,7 +105,7 @@ impl Tree {
                 Some(Kind::Link(target)) => Some((part.to_vec(), target)),
                 _ => None,
             };
-            // The outermost comes first on the way.
+            // Resolve the outermost link first.
             let parts = ancestors(&path).chain(follows.then_some(&path[..]));
             let first = parts.filter_map(link).min_by_key(|(part, _)| part.len());
             let Some((link, target)) = first else { return Ok(path) };
@@ -123,7 +125,7 @@ impl Tree {
         self.nodes.get(path).ok_or_else(why)
     }
 
-    /// Whether that user may go to a path: through all directories that lead there.
+    /// Checks that `user` has search permission on every directory above `path`.
     fn leads(&self, path: &[u8], user: User) -> Result<(), FsError> {
         let bars = |node: &Node| !node.lets(user, RUN);
         match user != User::ROOT
@@ -141,7 +143,7 @@ impl Tree {
         let is_mine = |node: Option<&Node>| node.is_none_or(|node| node.owner == user);
         match folder {
             Some(folder) if user != User::ROOT => {
-                // What others have in `/tmp` stays theirs.
+                // In a sticky directory, users cannot remove each other's files.
                 let is_kept = folder.mode & STICKY != 0
                     && !is_mine(self.nodes.get(path))
                     && folder.owner != user;
@@ -157,7 +159,7 @@ impl Tree {
         }
     }
 
-    /// The node, for its owner and root to change.
+    /// The node for modification, if `user` is its owner or root.
     fn owned(&mut self, path: &[u8], user: User) -> Result<&mut Node, FsError> {
         self.leads(path, user)?;
         self.node(path)?;
@@ -167,7 +169,7 @@ impl Tree {
         }
     }
 
-    /// Everything below a directory, in order of paths, which begin with the prefix that is given too.
+    /// The common path prefix of a directory's descendants, and the descendants in path order.
     fn below(&self, path: &[u8]) -> (Vec<u8>, impl Iterator<Item = (&ByteString, &Node)>) {
         let prefix = below_prefix(path);
         let from = (Bound::Included(prefix.as_slice()), Bound::Unbounded);
@@ -177,7 +179,7 @@ impl Tree {
     }
 }
 
-/// What the paths below a directory begin with.
+/// The common path prefix of a directory's descendants.
 fn below_prefix(path: &[u8]) -> Vec<u8> {
     if path == b"/" { b"/".to_vec() } else { [path, b"/"].concat() }
 }
@@ -187,17 +189,17 @@ fn node_bytes(node: &Node) -> usize {
 }
 
 impl Machine {
-    /// The place that a path names, be there a link or not.
+    /// Resolves a path without following a link in its last component.
     fn at(&self, path: &[u8]) -> Result<ByteString, FsError> {
         self.parts.tree.borrow().real(&self.outside(path), false)
     }
 
-    /// The place that a path leads to in the end.
+    /// Resolves a path, following all links.
     fn place(&self, path: &[u8]) -> Result<ByteString, FsError> {
         self.parts.tree.borrow().real(&self.outside(path), true)
     }
 
-    /// The machine's own path for one that a container has.
+    /// Translates a container path to the machine's path.
     pub(crate) fn outside(&self, path: &[u8]) -> ByteString {
         self.root.as_ref().map_or_else(|| path.into(), |root| root.outside(path))
     }
@@ -206,7 +208,7 @@ impl Machine {
         self.epoch_us() + self.clock().now_us()
     }
 
-    /// Puts a file there whatever room there is; its directory must exist.
+    /// Writes a file without checking for free space. Its directory must exist.
     pub(crate) fn replace(&self, path: &[u8], bytes: &[u8], owner: User) {
         let node = file(bytes, owner, self.wall_now_us());
         self.parts.tree.borrow_mut().nodes.insert(path.into(), node);
@@ -232,7 +234,7 @@ impl Files for Machine {
         let (_, below) = tree.below(&real);
         let may = |path: &ByteString| tree.leads(path, self.user()).is_ok();
         let below = below.filter(|(inner, _)| may(inner));
-        // They are named as the folder was.
+        // Report paths under the name that the caller used for the directory.
         let named = |inner: &ByteString| ByteString::from([path, &inner[real.len()..]].concat());
         below.map(|(inner, node)| (named(inner), node.clone())).collect()
     }
@@ -348,7 +350,7 @@ impl Files for Machine {
         let path: &[u8] = &self.place(path)?;
         let mut tree = self.parts.tree.borrow_mut();
         let node = tree.owned(path, self.user())?;
-        // Nobody can give away what is theirs.
+        // Only root can change a file's owner.
         if self.user() != User::ROOT && node.owner != owner {
             return Err(NOT_PERMITTED);
         }
@@ -473,7 +475,7 @@ mod tests {
     }
 
     #[test]
-    fn links_lead_on_and_are_removed_alone() {
+    fn links_are_followed_and_removing_one_keeps_its_target() {
         let machine = Machine::new(&HostOptions::default(), Box::new(Nothing), Rc::new(()));
         let root = User::ROOT;
         assert_eq!(machine.make_dirs(b"/opt/etcd-3.4/bin", root), Ok(()));
@@ -491,7 +493,7 @@ mod tests {
     }
 
     #[test]
-    fn whoever_is_not_root_may_do_what_owners_and_modes_say() {
+    fn permissions_are_enforced_for_users_other_than_root() {
         let machine = Machine::new(&HostOptions::default(), Box::new(Nothing), Rc::new(()));
         let (ann, bob) = (User { id: 1000 }, User { id: 1001 });
         let (as_ann, as_bob) = (machine.as_user(ann), machine.as_user(bob));

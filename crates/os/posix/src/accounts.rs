@@ -1,9 +1,9 @@
-//! Who can work on a machine: `/etc/passwd`. Each user has a group of the same number.
+//! User accounts, read from `/etc/passwd`. Each user has a group with the same ID.
 
 use crate::files::Files;
 use crate::user::User;
 
-/// A line of it.
+/// One line of `/etc/passwd`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Account {
     pub name: String,
@@ -13,10 +13,10 @@ pub struct Account {
 }
 
 pub const PASSWD: &str = "/etc/passwd";
-/// `PATH` as everybody has it at first.
+/// Every user's initial `PATH`.
 pub const USUAL_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/// All accounts; root has one everywhere.
+/// All accounts. Includes root even if the file does not.
 pub fn accounts(files: &dyn Files) -> Vec<Account> {
     let text = files.read(PASSWD.as_bytes()).unwrap_or_default();
     let text = String::from_utf8_lossy(&text);
@@ -34,13 +34,13 @@ pub fn accounts(files: &dyn Files) -> Vec<Account> {
     all
 }
 
-/// The account of that name or number.
+/// Looks up an account by name or user ID.
 pub fn account(files: &dyn Files, name: &str) -> Option<Account> {
     let mut all = accounts(files).into_iter();
     all.find(|account| account.name == name || account.user.id.to_string() == name)
 }
 
-/// As `ls` and `id` show a user: a number where nobody has given it a name.
+/// The user's name as `ls` and `id` show it, or the ID if there is no such account.
 pub fn name_of(files: &dyn Files, user: User) -> String {
     let known = accounts(files).into_iter().find(|account| account.user == user);
     known.map_or_else(|| user.id.to_string(), |account| account.name)

@@ -1,4 +1,4 @@
-//! A bell that wakes all who wait for a change.
+//! A notification that wakes all waiting tasks, like a condition variable.
 
 use std::cell::{Cell, RefCell};
 use std::task::{Poll, Waker};
@@ -12,7 +12,7 @@ pub struct Bell {
 impl Bell {
     pub fn ring(&self) {
         self.rings.set(self.rings.get() + 1);
-        // The borrow ends before anybody is woken.
+        // Release the borrow before waking any task.
         let wakers = std::mem::take(&mut *self.wakers.borrow_mut());
         wakers.into_iter().for_each(Waker::wake);
     }
@@ -27,7 +27,7 @@ impl Bell {
         self.after(self.rings.get()).await;
     }
 
-    /// Resolves once it has rung more often than that.
+    /// Resolves once the ring count exceeds `before`.
     pub async fn after(&self, before: u64) {
         std::future::poll_fn(|cx| {
             if self.rings.get() != before {

@@ -1,6 +1,6 @@
-//! Words, arguments and paths as the kernel has them: any bytes.
+//! Byte strings for words, arguments and paths, which need not be UTF-8.
 //!
-//! Left out: that a NUL ends them.
+//! Unlike in C, a NUL does not terminate them.
 
 use std::borrow::{Borrow, Cow};
 use std::fmt;
@@ -11,7 +11,7 @@ use std::ops::Deref;
 pub struct ByteString(Vec<u8>);
 
 impl ByteString {
-    /// As text, for tools that work on text: what is no UTF-8 becomes a replacement character.
+    /// Converts to text, replacing invalid UTF-8 with the replacement character.
     pub fn text(&self) -> Cow<'_, str> {
         String::from_utf8_lossy(&self.0)
     }
@@ -91,14 +91,15 @@ impl fmt::Debug for ByteString {
     }
 }
 
-/// Any bytes as text from which [`uncarry`] makes them again: a byte that is no UTF-8 becomes a
-/// character at the end of the last private plane. The shell's variables and words are such texts.
+/// Encodes bytes losslessly as a string; [`uncarry`] is the inverse. Each invalid UTF-8 byte maps
+/// to a character at the end of the last private use plane. Shell variables and words use this
+/// encoding.
 pub fn carry(bytes: &[u8]) -> String {
     let mut text = String::with_capacity(bytes.len());
     for chunk in bytes.utf8_chunks() {
         for c in chunk.valid().chars() {
             match is_carrier(c) {
-                // It would be taken for a byte, so its own bytes are carried.
+                // This character would decode as a raw byte, so escape its own bytes.
                 true => text.extend(c.encode_utf8(&mut [0; 4]).bytes().map(carrier)),
                 false => text.push(c),
             }
@@ -108,7 +109,7 @@ pub fn carry(bytes: &[u8]) -> String {
     text
 }
 
-/// The bytes that a text of [`carry`] stands for.
+/// Decodes a string produced by [`carry`].
 pub fn uncarry(text: &str) -> Vec<u8> {
     if !text.contains(is_carrier) {
         return text.into();
@@ -136,7 +137,7 @@ pub fn texts(words: &[ByteString]) -> Vec<String> {
     words.iter().map(|word| word.text().into_owned()).collect()
 }
 
-/// Words with a blank between them.
+/// Joins words with spaces.
 pub fn joined(words: &[ByteString]) -> String {
     words.iter().map(ByteString::text).collect::<Vec<_>>().join(" ")
 }

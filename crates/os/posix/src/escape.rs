@@ -2,7 +2,7 @@
 
 use crate::bytes::uncarry;
 
-/// Who asks: they differ in octal digits and in what `\c` does.
+/// The escape dialect. Dialects differ in octal escapes and in the meaning of `\c`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Style {
     /// `printf FORMAT`: `\101`.
@@ -13,7 +13,7 @@ pub enum Style {
     Ansi,
 }
 
-/// What [`unescape`] made.
+/// The result of [`unescape`].
 pub struct Unescaped {
     pub bytes: Vec<u8>,
     /// A `\c` was met: nothing more is to be printed.

@@ -1,4 +1,4 @@
-//! Files as programs see them: what a path names, whose it is, and what can be done there.
+//! The file system interface for programs: nodes, ownership, permissions and operations.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -7,8 +7,8 @@ use crate::bytes::ByteString;
 use crate::path::ancestors;
 use crate::user::User;
 
-/// Contents of a regular file; open handles share them with the tree, so a removed file lives on
-/// as long as someone has it open.
+/// Contents of a regular file. Open handles share them with the tree, so a removed file stays
+/// readable until its last handle is closed.
 pub type FileRef = Rc<RefCell<FileData>>;
 
 #[derive(Debug, Default)]
@@ -18,7 +18,7 @@ pub struct FileData {
     pub modified_us: u64,
 }
 
-/// What a path names.
+/// A file, directory, device or link, with its metadata.
 #[derive(Clone, Debug)]
 pub struct Node {
     pub kind: Kind,
@@ -39,7 +39,7 @@ impl Node {
         }
     }
 
-    /// Whether that user may read, write or run it, or search it, if it is a directory: 4, 2 or 1.
+    /// Whether `user` has the given access: read (4), write (2) or execute/search (1).
     pub fn lets(&self, user: User, access: u32) -> bool {
         let is_directory = matches!(self.kind, Kind::Directory);
         match user {
@@ -49,7 +49,7 @@ impl Node {
         }
     }
 
-    /// In bytes, as `stat` tells it.
+    /// Size in bytes, as `stat` reports it.
     pub fn size(&self) -> usize {
         match &self.kind {
             Kind::File(file) => file.borrow().bytes.len(),
@@ -69,8 +69,8 @@ pub enum Kind {
     Directory,
     File(FileRef),
     Device(Device),
-    /// Where it leads, as written. Only who looks at a folder's names sees links ([`Files::below`],
-    /// [`Files::link`]); everybody else is led on.
+    /// A symbolic link with its unresolved target. Only [`Files::below`] and [`Files::link`] return
+    /// links; the other methods follow them.
     Link(ByteString),
 }
 
@@ -93,7 +93,7 @@ pub const EXISTS: FsError = "File exists";
 pub const NOT_EMPTY: FsError = "Directory not empty";
 pub const NO_SPACE: FsError = "No space left on device";
 pub const DENIED: FsError = "Permission denied";
-/// What only an owner may do.
+/// The operation is reserved for the owner.
 pub const NOT_PERMITTED: FsError = "Operation not permitted";
 pub const TOO_MANY_LINKS: FsError = "Too many levels of symbolic links";
 /// `/dev/tty` where there is no terminal.
@@ -110,13 +110,13 @@ pub trait Files {
     /// Names in a directory, in byte order.
     fn list(&self, path: &[u8]) -> Vec<ByteString>;
 
-    /// Checks that so many more bytes fit.
+    /// Checks that there is space for `more` bytes.
     fn room_for(&self, more: usize) -> Result<(), FsError>;
 
-    /// A regular file or device for writing; a missing file is made, and its maker owns it.
+    /// Opens a regular file or device for writing. A missing file is created, owned by `maker`.
     fn create(&self, path: &[u8], maker: User) -> Result<Kind, FsError>;
 
-    /// Makes a file of these bytes, or gives them to the one there is.
+    /// Creates a file with these bytes, or overwrites the existing one.
     fn write(&self, path: &[u8], bytes: &[u8], maker: User) -> Result<(), FsError>;
 
     fn make_dir(&self, path: &[u8], maker: User) -> Result<(), FsError>;
@@ -126,10 +126,10 @@ pub trait Files {
 
     fn set_mode(&self, path: &[u8], mode: u32) -> Result<(), FsError>;
 
-    /// Where a path leads in the end, be there something or not.
+    /// Resolves symbolic links. The target need not exist.
     fn real(&self, path: &[u8]) -> Result<ByteString, FsError>;
 
-    /// The link of that name itself, if it is one.
+    /// The symbolic link at `path`, if there is one, without following it.
     fn link(&self, path: &[u8]) -> Option<Node>;
 
     /// Makes a symbolic link.
@@ -137,7 +137,7 @@ pub trait Files {
 
     fn set_owner(&self, path: &[u8], owner: User) -> Result<(), FsError>;
 
-    /// Removes a file, or a link and not what it leads to.
+    /// Removes a file or link. Links are not followed.
     fn remove_file(&self, path: &[u8]) -> Result<(), FsError>;
 
     /// Removes an empty directory.
@@ -161,7 +161,7 @@ pub trait Files {
         self.node(path).is_ok()
     }
 
-    /// What can be read there.
+    /// Opens a path for reading.
     fn readable(&self, path: &[u8]) -> Result<Kind, FsError>;
 
     fn read(&self, path: &[u8]) -> Result<Vec<u8>, FsError> {

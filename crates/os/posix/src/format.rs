@@ -1,4 +1,4 @@
-//! Conversions of `printf`, as the shell and awk have them. Left out: `%a`.
+//! `printf` conversions, shared by the shell and awk. `%a` is not supported.
 
 /// Flags, width and precision of one conversion.
 #[derive(Clone, Default)]
@@ -7,7 +7,7 @@ pub struct Spec {
     zero: bool,
     plus: bool,
     blank: bool,
-    /// `#`: a prefix that says the base.
+    /// `#`: print the base prefix.
     alternate: bool,
     width: usize,
     pub precision: Option<usize>,
@@ -15,7 +15,7 @@ pub struct Spec {
 
 /// Widest field that is filled with blanks.
 const WIDTH_MAX: usize = 100_000;
-/// Most digits behind a point.
+/// Maximum number of digits after the decimal point.
 const DIGITS_MAX: usize = 1_000;
 
 impl Spec {
@@ -68,7 +68,7 @@ impl Spec {
         }
     }
 
-    /// A number in its digits, with zeros before them where the width asks for them.
+    /// Writes the sign and digits, padded to the width, with leading zeros if `zeros` is set.
     fn filled(&self, sign: &str, digits: &str, zeros: bool, out: &mut Vec<u8>) {
         let least = if zeros && !self.left { self.width.saturating_sub(sign.len()) } else { 0 };
         let spec = Spec { precision: None, ..self.clone() };
@@ -121,7 +121,7 @@ impl Spec {
         self.filled(sign, &text, self.zero && size.is_finite(), out);
     }
 
-    /// So many digits that count, in the shorter way, without zeros at the end.
+    /// `%g`: `digits` significant digits in fixed or scientific notation, without trailing zeros.
     fn general(&self, size: f64, digits: usize) -> String {
         let exponent: i32 = match scientific(size, digits - 1).rsplit_once('e') {
             Some((_, exponent)) => exponent.parse().unwrap_or(0),

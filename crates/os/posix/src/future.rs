@@ -1,6 +1,6 @@
-//! The form in which a machine gives what takes time.
+//! The boxed future that a machine's asynchronous operations return.
 
 use std::pin::Pin;
 
-/// A future that stays where it was made.
+/// A boxed future that is not `Send`.
 pub type LocalFuture<'a, T> = Pin<Box<dyn Future<Output = T> + 'a>>;

@@ -12,7 +12,7 @@ use crate::kernel::Kernel;
 /// An open file description. Clones share its offset.
 #[derive(Clone)]
 pub enum Fd {
-    /// Reads as end of file, swallows what is written.
+    /// Reads return end of file; writes are discarded.
     Null,
     Zero,
     Random(Rc<dyn Kernel>),
@@ -24,7 +24,7 @@ pub enum Fd {
     /// The terminal's lines.
     Keyboard(Rc<dyn Kernel>),
     Reader(PipeReader),
-    /// The same with a person at its other end: the terminal of whoever has come from elsewhere.
+    /// A pipe that counts as a terminal: the input of a remote interactive session.
     Typed(PipeReader),
     Writer(PipeWriter),
     File(Rc<OpenFile>),
@@ -60,7 +60,7 @@ impl Fd {
         Fd::File(Rc::new(OpenFile { file, offset, append, kernel }))
     }
 
-    /// A person is at the other end.
+    /// Like `isatty`.
     pub fn is_terminal(&self) -> bool {
         match self {
             Fd::Keyboard(_) | Fd::Typed(_) => true,
@@ -134,22 +134,23 @@ impl OpenFile {
     }
 }
 
-/// The descriptors of a process or, within a shell, of one of its commands: a command's redirections
-/// lie over what the commands around it have, and `exec` changes what lies below ([`Io::keep`]).
-/// A clone is another process's: what happens to one is not seen in the other.
+/// The file descriptors of a process, or of one command within a shell.
+///
+/// A command's redirections form a layer over those of the enclosing commands, and `exec` writes
+/// through to the layer below ([`Io::keep`]). A clone is an independent table, as after `fork`.
 pub struct Io {
     layer: Rc<Layer>,
 }
 
 #[derive(Default)]
 struct Layer {
-    /// None is closed.
+    /// `None` marks a closed descriptor.
     fds: RefCell<BTreeMap<u32, Option<Fd>>>,
     below: Option<Rc<Layer>>,
 }
 
 impl Layer {
-    /// Adds to `fds` what is seen from here and not there yet.
+    /// Adds the descriptors visible from this layer that `fds` does not have yet.
     fn collect(&self, fds: &mut BTreeMap<u32, Option<Fd>>) {
         for (fd, to) in self.fds.borrow().iter() {
             fds.entry(*fd).or_insert_with(|| to.clone());
@@ -177,7 +178,7 @@ impl Clone for Io {
 }
 
 impl Io {
-    /// Standard input from nowhere, both outputs to the console.
+    /// Standard input is `/dev/null`; both outputs go to the console.
     pub fn console(kernel: &Rc<dyn Kernel>) -> Io {
         let mut io = Io { layer: Rc::default() };
         io.set(0, Fd::Null);
@@ -191,13 +192,13 @@ impl Io {
         Io::console(kernel).with(0, Fd::Keyboard(kernel.clone()))
     }
 
-    /// For a command's redirections.
+    /// Adds a layer for a command's redirections.
     pub fn over(&self) -> Io {
         let below = Some(self.layer.clone());
         Io { layer: Rc::new(Layer { fds: RefCell::default(), below }) }
     }
 
-    /// Makes this command's redirections those of its shell, for good: what `exec` does.
+    /// Applies this command's redirections permanently to its shell, as `exec` does.
     pub fn keep(&self) {
         if let Some(below) = &self.layer.below {
             for (fd, to) in self.layer.fds.take() {
@@ -206,8 +207,8 @@ impl Io {
         }
     }
 
-    /// Closes all that the command and its shell have: a program has taken the shell's place, and whoever
-    /// waits for the end of a pipe must not wait for what nobody uses.
+    /// Closes all descriptors of the command and its shell after a program has replaced the shell.
+    /// Otherwise the unused copies would keep pipe readers from seeing end of file.
     pub fn forget(&self) {
         let mut layer = Some(&self.layer);
         while let Some(this) = layer {
@@ -234,7 +235,7 @@ impl Io {
         self.layer.fds.borrow_mut().insert(fd, None);
     }
 
-    /// Another process's, with one that differs.
+    /// A copy for another process, with one descriptor replaced.
     pub fn with(&self, fd: u32, to: Fd) -> Io {
         let mut io = self.clone();
         io.set(fd, to);

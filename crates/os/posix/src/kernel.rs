@@ -1,8 +1,8 @@
-//! What programs ask of the machine that they run on, one small trait for each thing.
+//! The system interface that programs use, split into one small trait per subsystem.
 //!
-//! The shell and every tool know a machine by these alone, so they run on any: a [`crate::Process`]
-//! says which one is its own. Nothing here waits by itself. What takes time is a future, boxed where it
-//! is the machine's own business, and of the executor and its clock otherwise.
+//! The shell and the tools depend only on these traits, so they run on any machine; a
+//! [`crate::Process`] holds its own. Nothing here blocks. Slow operations return futures: boxed
+//! ones where the machine implements them, otherwise those of the executor and its clock.
 
 use std::rc::Rc;
 use std::task::{Context, Poll};
@@ -23,21 +23,20 @@ use crate::root::Root;
 use crate::signals::Processes;
 use crate::user::User;
 
-/// A machine, all in all.
+/// A view of a machine, combining all subsystems.
 ///
-/// It is seen by somebody, from somewhere: a machine has as many kernels as there are users, terminals and
-/// releases of programs on it.
+/// A view is specific to a user, a terminal and a program release, so one machine has many kernels.
 pub trait Kernel: Files + Processes + Time + Terminal + Sockets + DataDirs + Members + Lab {
-    /// As `hostname` tells it.
+    /// The name that `hostname` prints.
     fn name(&self) -> &str;
 
-    /// What can be started here.
+    /// The programs that can be started here.
     fn programs(&self) -> &dyn Programs;
 
-    /// What else lives here.
+    /// The machine's long-lived components, such as the service manager.
     fn residents(&self) -> &Residents;
 
-    /// Who sees it so.
+    /// The user of this view.
     fn user(&self) -> User;
 
     /// The same machine as another user sees it.
@@ -46,44 +45,46 @@ pub trait Kernel: Files + Processes + Time + Terminal + Sockets + DataDirs + Mem
     /// The same for a program of that release.
     fn as_release(&self, release: Release) -> Rc<dyn Kernel>;
 
-    /// The same as a container sees it, which has other files.
+    /// The same machine with a container's root file system.
     fn as_container(&self, root: Rc<Root>) -> Rc<dyn Kernel>;
 
-    /// The same for a process, whose ports and connections are known as its own.
+    /// The view for process `pid`, which owns the ports and connections opened through it.
     fn as_process(&self, pid: u32) -> Rc<dyn Kernel>;
 }
 
-/// Time and chance: all that a run depends on beside its inputs.
+/// Time and randomness, the only things a run depends on besides its inputs.
 pub trait Time {
     /// Where tasks run.
     fn executor(&self) -> &Executor;
 
     fn clock(&self) -> &Clock;
 
-    /// What its wall clock, as it goes now, would have shown at the session's start: microseconds since 1970.
+    /// The wall clock at the start of the session, including later adjustments, in microseconds
+    /// since 1970.
     fn epoch_us(&self) -> u64;
 
-    /// Moves the wall clock. Nothing that waits for a time notices.
+    /// Adjusts the wall clock. Timers are not affected.
     fn move_clock(&self, by_us: i64);
 
     fn random_u64(&self) -> u64;
 
-    /// Accounts for one step of a loop: how long the processor took for this one and those before it.
+    /// Accounts for one loop iteration. Returns the CPU time to charge for it and earlier
+    /// iterations.
     fn step_us(&self) -> Micros;
 }
 
 /// The terminal, or the console of a machine without one.
 pub trait Terminal {
-    /// A person is there.
+    /// Whether the console is interactive.
     fn is_terminal(&self) -> bool;
 
-    /// Shows bytes; whoever wrote them is held up for so long.
+    /// Prints bytes and returns how long the writer must block.
     fn print(&self, stderr: bool, bytes: &[u8]) -> Micros;
 
     /// Bytes of one line; none at end of file.
     fn read_line(&self, max_bytes: usize) -> LocalFuture<'_, Vec<u8>>;
 
-    /// Whoever sits there goes on at a console of that machine, until it is left.
+    /// Switches the user to a console of `machine` until that console exits.
     fn follow(&self, machine: &str, console: u16);
 }
 
@@ -97,10 +98,10 @@ pub enum CallResult {
 
 /// Connections to other machines and to members.
 pub trait Sockets {
-    /// The address in numbers of a name, as this machine knows it.
+    /// Resolves a host name to an IP address.
     fn resolve(&self, name: &str) -> Option<String>;
 
-    /// All addresses of a name in their order, for programs that try one after the other.
+    /// All addresses of a name in order, for programs that try each in turn.
     fn addresses(&self, name: &str) -> Vec<String>;
 
     /// A unary call. Dropping the future cancels it.
@@ -115,13 +116,14 @@ pub trait Sockets {
     /// Opens a stream. Dropping it cancels it.
     fn open(&self, address: &str, method: &str, metadata: Metadata) -> Box<dyn Stream>;
 
-    /// Listens there until that is dropped: at `127.0.0.1:10248`, or with `:6443` at all addresses.
+    /// Listens on `address` until the listener is dropped. `127.0.0.1:10248` binds one address and
+    /// `:6443` all.
     ///
     /// # Errors
-    /// What Go's programs say behind `bind:`.
+    /// The text that Go programs print after `bind:`.
     fn listen(&self, address: &str) -> Result<Box<dyn Listener>, BindError>;
 
-    /// All that listens here and all that is connected.
+    /// All listening and connected sockets.
     fn sockets(&self) -> LocalFuture<'_, Vec<Socket>>;
 }
 
@@ -132,24 +134,24 @@ pub const ADDRESS_IN_USE: BindError = "address already in use";
 /// The machine has no such address.
 pub const NO_SUCH_ADDRESS: BindError = "cannot assign requested address";
 
-/// One end of a connection, or a port at which somebody listens.
+/// One end of a connection, or a listening port.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Socket {
-    /// `127.0.0.1:2379`; a star in place of the address is all of them.
+    /// For example `127.0.0.1:2379`. `*` means all addresses.
     pub local: String,
-    /// None for one that listens.
+    /// `None` for a listening socket.
     pub peer: Option<String>,
-    /// None where no process of the machine has it.
+    /// `None` if no process of this machine owns the socket.
     pub pid: Option<u32>,
 }
 
 /// A port at which a program listens.
 pub trait Listener {
-    /// The next one who calls.
+    /// Accepts the next incoming call.
     fn accept(&self) -> LocalFuture<'_, Box<dyn Caller>>;
 }
 
-/// A call or a stream from elsewhere. Dropping it ends it.
+/// An incoming call or stream. Dropping it ends it.
 pub trait Caller {
     /// The name of the machine that it comes from.
     fn from(&self) -> &str;
@@ -167,7 +169,7 @@ pub trait Caller {
     /// The next message of a stream; None once there will be no more.
     fn next(&self) -> LocalFuture<'_, Option<Bytes>>;
 
-    /// Resolves when whoever called has gone.
+    /// Resolves when the caller has disconnected.
     fn gone(&self) -> LocalFuture<'_, ()>;
 
     /// Answers the call, or ends the stream.
@@ -182,48 +184,50 @@ pub trait Stream {
     /// No more messages will follow.
     fn close_send(&self);
 
-    /// The next message, or how the stream ended, as often as it is asked.
+    /// The next message or, on every call after the stream has ended, how it ended.
     fn next(&self) -> LocalFuture<'_, Result<Bytes, CallResult>>;
 }
 
-/// Directories that members write to while programs of this machine look at them: what programs see is
-/// a copy, fetched before a command that names a path there and handed back when the command changed it.
+/// Data directories, which members write to while this machine's programs access them.
+///
+/// Programs see a copy. It is fetched before a command that names a path in the directory, and
+/// written back if the command changed it.
 pub trait DataDirs {
-    /// From now on this is a data directory. Gives the files there, unless they are as fetched last.
+    /// Registers `path` as a data directory. Returns its files if they differ from the last fetch.
     fn add_data_dir(&self, path: &[u8]) -> Option<Vec<DiskFile>>;
 
-    /// Fetches every data directory that one of these paths lies in or leads to.
+    /// Fetches every data directory that contains, or is below, one of these paths.
     fn fetch_data_dirs<'a>(&'a self, paths: &'a [ByteString]) -> LocalFuture<'a, ()>;
 
-    /// Any of them may have been changed, since several commands shared a redirection.
+    /// Marks all data directories as possibly changed, for redirections shared by several commands.
     fn touch_data_dirs(&self);
 
-    /// Hands back what a command has changed.
+    /// Writes back a command's changes.
     fn return_data_dirs(&self);
 
-    /// Resolves once no member runs on the directory that a file lies in.
+    /// Resolves once no member is running on the data directory that contains `path`.
     fn data_dir_is_free<'a>(&'a self, path: &'a [u8]) -> LocalFuture<'a, ()>;
 }
 
 /// Members of etcd that run as processes of this machine.
 pub trait Members {
-    /// Starts a member. Dropping what this gives kills it, as SIGKILL would.
+    /// Starts a member. Dropping the handle kills it, as SIGKILL would.
     fn start_member(&self, start: MemberStart) -> Box<dyn RunningMember>;
 }
 
-/// A member that a process has started: a future of its end.
+/// A member started by a process. Resolves when the member exits.
 pub trait RunningMember: Future<Output = MemberEnd> + Unpin {
-    /// The next thing that it has to say.
+    /// Polls for the member's next event.
     fn poll_news(&self, cx: &Context<'_>) -> Poll<MemberNews>;
 
     /// SIGTERM.
     fn stop(&self);
 }
 
-/// The jq language in a module outside; the error says why the module is not there.
+/// The jq interpreter in an external module. An error explains why the module is unavailable.
 pub type Jq = std::rc::Rc<dyn Fn(&jq::Request) -> Result<jq::Answer, String>>;
 
-/// What no real machine has: the laboratory around it, and the person in front.
+/// Facilities that a real machine lacks: the surrounding lab and its user.
 pub trait Lab {
     /// The session's seed, which its members share.
     fn seed(&self) -> u64;
@@ -231,7 +235,7 @@ pub trait Lab {
     /// The release of the program that runs, if it is one of etcd's; else that of the session.
     fn release(&self) -> Release;
 
-    /// Whose ways it has.
+    /// The behaviour profile of that release.
     fn profile(&self) -> Profile {
         self.release().profile
     }
@@ -239,10 +243,10 @@ pub trait Lab {
     /// Asks for a session of another release in place of this one.
     fn want_profile(&self, profile: Profile);
 
-    /// The `lab` command; the answer is text or an error's one line.
+    /// Runs a `lab` command. Returns its output or a one-line error.
     fn act(&self, action: Action) -> LocalFuture<'_, Result<String, String>>;
 
-    /// Lets a person edit a text; None if nothing is to be saved.
+    /// Opens `text` in the editor. Returns `None` if the user does not save.
     fn edit(&self, path: &[u8], text: Bytes) -> LocalFuture<'_, Option<Bytes>>;
 
     /// The jq language, where it is not a part of this program.
@@ -254,19 +258,19 @@ pub trait Lab {
 pub enum NotStarted {
     /// No such name in PATH.
     NotInPath,
-    /// The path leads nowhere, or to no file: the C library's text.
+    /// The path does not exist or is not a file. Holds the C library's message.
     Path(crate::FsError),
 }
 
-/// What a machine can run, by name or path. Whoever sets a machine up says it.
+/// The programs a machine can run, by name or path. Supplied when the machine is created.
 pub trait Programs {
-    /// The path of the program that a name means to a process, which may be a path itself.
+    /// Resolves a command name, which may itself be a path, to the program's path.
     fn locate(&self, kernel: &dyn Kernel, path: &str, name: &str) -> Option<String>;
 
-    /// Whether the words of a process name something that can be started.
+    /// Checks that the process's arguments name a program that can be started.
     fn startable(&self, process: &Process) -> Result<(), NotStarted>;
 
-    /// Runs what the words of a process name to its exit status, or says why it cannot.
+    /// Runs the program and returns its exit status, or reports why it cannot be started.
     fn run(&self, process: Process) -> LocalFuture<'static, i32>;
 }
 
@@ -279,9 +283,9 @@ impl dyn Kernel + '_ {
         self
     }
 
-    /// Adds a task that belongs to the process which sees the machine so, and stands still with it.
+    /// Spawns a task that belongs to this view's process and is suspended while that is stopped.
     pub fn spawn(&self, work: impl Future<Output = ()> + 'static) -> TaskId {
-        // What wraps it would hold it twice, and a server's task has tens of kilobytes.
+        // Box first: the wrapper would store the future twice, and a server's is tens of kilobytes.
         let work: LocalFuture<'static, ()> = Box::pin(work);
         match self.own() {
             Some(proc) => self.executor().spawn(proc.thread(work)),

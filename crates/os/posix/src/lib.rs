@@ -1,15 +1,16 @@
-//! What programs and machines agree on: the door between the shell and its tools on one side and a
-//! machine on the other, and the notations that all programs share.
+//! The interface between programs (the shell and its tools) and a machine, plus the syntax and
+//! formats that all programs share.
 //!
-//! A program is a function of a [`Process`]: words, variables, a directory, a user, descriptors, and the
-//! machine that it runs on. It knows that machine as a [`Kernel`], by a small trait for each thing:
-//! [`Files`], [`Processes`], [`Time`], [`Terminal`], [`Sockets`], [`DataDirs`], [`Members`], [`Lab`].
-//! What can be started there it knows as [`Programs`], so that no tool knows another, nor the shell.
+//! A program is a function of a [`Process`]: arguments, environment, working directory, user, file
+//! descriptors and machine. It sees the machine as a [`Kernel`], which has one small trait per
+//! subsystem: [`Files`], [`Processes`], [`Time`], [`Terminal`], [`Sockets`], [`DataDirs`],
+//! [`Members`], [`Lab`]. It starts other programs through [`Programs`], so tools depend neither on
+//! each other nor on the shell.
 //!
 //! Words, arguments and paths are bytes ([`ByteString`]); tools that work on text convert them.
 //!
-//! It is named after the standard whose ways it keeps: calls of the system, conventions for options,
-//! patterns, regular expressions and file formats.
+//! The crate follows POSIX for system calls, option conventions, patterns, regular expressions and
+//! file formats.
 
 mod accounts;
 mod bell;

@@ -1,29 +1,29 @@
-//! Options of a program: declared in a table, read as getopt reads them, refused as the real program
-//! refuses.
+//! Command-line options: declared in a table, parsed like getopt, and rejected with the real
+//! program's messages.
 //!
-//! Letters stand in any place before `--`, values are attached or the next word, long names may be cut
-//! short. The table of a program names all that the real one has: what is obeyed, what is taken because
-//! it has nothing to change here, and what is not in this lab.
+//! Options may appear anywhere before `--`, values are attached or in the next argument, and long
+//! names may be abbreviated. A program's table lists all options of the real program, each as
+//! implemented, accepted but ignored, or unsupported.
 
 use crate::bytes::ByteString;
 use crate::process::{Exit, Process};
 
-/// What comes of an option that is given.
+/// How an option is handled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Effect {
     Obeyed,
-    /// It is taken and has nothing to change here.
+    /// Accepted, but has no effect here.
     Idle,
-    /// The real program has it and this one says so.
+    /// Exists in the real program; reported as unsupported here.
     Absent,
 }
 
-/// Whether a value belongs to an option.
+/// Whether an option takes a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Takes {
     Nothing,
     Value,
-    /// Only one that is attached: `-iSUFFIX`, `--color=never`.
+    /// An optional, attached value: `-iSUFFIX`, `--color=never`.
     Maybe,
 }
 
@@ -31,7 +31,7 @@ pub enum Takes {
 #[derive(Clone, Copy, Debug)]
 pub struct Opt {
     pub letter: char,
-    /// The letter can be typed; otherwise there is the long name alone.
+    /// Whether the letter works as a short option. If not, only the long name does.
     pub is_typed: bool,
     /// `recursive` of `--recursive`; empty if there is none.
     pub long: &'static str,
@@ -63,13 +63,13 @@ impl Opt {
         Opt { effect: Effect::Absent, ..self }
     }
 
-    /// It has no letter that could be typed.
+    /// Marks the option as having no short form.
     pub const fn long_only(self) -> Opt {
         Opt { is_typed: false, ..self }
     }
 }
 
-/// Why a word is no option that can be obeyed.
+/// Why an option was rejected.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Refused {
     /// As typed: `-x`, `--word`.
@@ -78,14 +78,15 @@ pub enum Refused {
     Lacking(String),
     /// It has a value that it does not take.
     Unwanted(String),
-    /// A long name that was cut too short, and what it may mean.
+    /// An ambiguous abbreviation and its candidates.
     Ambiguous(String, Vec<String>),
-    /// The real program has it.
+    /// Exists in the real program but is not supported here.
     Absent(String),
 }
 
 impl Refused {
-    /// The option as typed, for programs that take one without its value for an unknown one; `=` marks it.
+    /// The option as typed, for programs that report a missing value as an unknown option. A
+    /// leading `=` marks that case.
     pub fn word(&self) -> String {
         match self {
             Refused::Unknown(word) | Refused::Absent(word) | Refused::Ambiguous(word, _) => {
@@ -101,23 +102,23 @@ impl Refused {
 #[derive(Clone, Copy)]
 pub struct Options {
     pub all: &'static [Opt],
-    /// What the real program has beside them, and this one has not: letters and long names, such as
-    /// `x --exclude`.
+    /// Further unsupported options of the real program, as letters and long names, such as `x
+    /// --exclude`.
     pub absent: &'static str,
-    /// They end at the first operand.
+    /// Stop parsing options at the first operand.
     pub in_front: bool,
     /// A dash before a digit begins a number.
     pub numbers: bool,
-    /// Letters behind a `+` turn something off ([`Given::unset`]).
+    /// Letters after a `+` turn an option off ([`Given::unset`]).
     pub plus: bool,
-    /// Of a refusal.
+    /// Exit status for a rejected option.
     pub status: i32,
-    /// What the program, whose name comes first, says then.
+    /// Formats the error message, given the program's name.
     pub refusal: fn(&str, &Refused) -> String,
 }
 
 impl Options {
-    /// Those of a program that refuses as most of coreutils do.
+    /// Options of a program that reports errors like most of coreutils.
     pub const fn new(all: &'static [Opt]) -> Options {
         Options {
             all,
@@ -154,7 +155,8 @@ impl Options {
         Options { refusal, ..self }
     }
 
-    /// The option of a word such as `-x` or `--exclude`; None if the real program has it not either.
+    /// How an option such as `-x` or `--exclude` is handled; `None` if the real program lacks it
+    /// too.
     pub fn effect(&self, word: &str) -> Option<Effect> {
         let found = match word.strip_prefix("--") {
             Some(name) => self.all.iter().find(|option| option.long == name),
@@ -169,7 +171,7 @@ impl Options {
         self.all.iter().find(|option| option.letter == letter && option.is_typed)
     }
 
-    /// The option of a long name, which may be cut short.
+    /// Looks up a long option, which may be abbreviated.
     fn long(&self, name: &str, word: &str) -> Result<&'static Opt, Refused> {
         if let Some(option) = self.all.iter().find(|o| !o.long.is_empty() && o.long == name) {
             return Ok(option);
@@ -195,7 +197,7 @@ impl Options {
         }
     }
 
-    /// Parts words into options and operands.
+    /// Splits arguments into options and operands.
     pub fn read(&self, words: &[ByteString]) -> Result<Given, Refused> {
         let mut given = Given::default();
         let mut words = words.iter();
@@ -278,11 +280,11 @@ pub fn usual_refusal(tool: &str, refused: &Refused) -> String {
     format!("{tool}: {what}\nTry '{tool} --help' for more information.\n")
 }
 
-/// What a command was given.
+/// Parsed options and operands.
 #[derive(Clone, Debug, Default)]
 pub struct Given {
     flags: Vec<char>,
-    /// Letters behind a `+`.
+    /// Letters after a `+`.
     unset: Vec<char>,
     /// In the order in which they were given.
     values: Vec<(char, ByteString)>,
@@ -311,7 +313,7 @@ impl Given {
         Ok(())
     }
 
-    /// Whether a `+` stands before the letter.
+    /// Whether the letter was given with a `+`.
     pub fn unset(&self, letter: char) -> bool {
         self.unset.contains(&letter)
     }
@@ -345,7 +347,7 @@ impl Given {
         given.map(|(_, value)| value.text().into_owned())
     }
 
-    /// Patterns and scripts given by several `-e` are lines of one; without any the first operand is it.
+    /// The pattern or script: all `-e` values joined by newlines, or else the first operand.
     pub fn expression(&mut self) -> Option<String> {
         let lines: Vec<String> = self.all('e').collect();
         match (lines.is_empty(), self.operands.is_empty()) {
@@ -362,12 +364,12 @@ impl Given {
 }
 
 impl Process {
-    /// Its words as options and operands. What the tool does not know ends it, with the tool's message.
+    /// Parses the arguments. On a rejected option, prints the tool's error and exits.
     pub async fn options(&self, options: &Options) -> Result<Given, Exit> {
         self.options_of(self.words(), options).await
     }
 
-    /// The same of words that were rewritten.
+    /// Like [`Process::options`], for rewritten arguments.
     pub async fn options_of(&self, words: &[ByteString], options: &Options) -> Result<Given, Exit> {
         match options.read(words) {
             Ok(given) => Ok(given),
@@ -409,7 +411,7 @@ mod tests {
     }
 
     #[test]
-    fn options_stand_anywhere_before_two_dashes() {
+    fn options_may_appear_anywhere_before_double_dash() {
         for (words, given) in [
             (&["x", "-aq", "-", "-n5", "y"][..], r#"aq ["5"] ["x", "-", "y"]"#),
             (&["-an", "5", "--lines=6", "--lines", "7"], r#"a ["5", "6", "7"] []"#),
@@ -423,7 +425,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_known_or_not_there_is_refused() {
+    fn unknown_and_unsupported_options_are_rejected() {
         let hint = "Try 'tool --help' for more information.\n";
         for (word, text) in [
             ("-ay", format!("tool: invalid option -- 'y'\n{hint}")),
@@ -443,7 +445,7 @@ mod tests {
     }
 
     #[test]
-    fn some_programs_end_their_options_or_know_numbers() {
+    fn negative_numbers_end_options_and_plus_unsets() {
         let words: Vec<ByteString> = ["-a", "-5", "-n"].map(Into::into).into();
         let given = TABLE.in_front().numbers().read(&words).expect("known");
         assert_eq!((given.flags(), given.operands.len()), (&['a'][..], 2));

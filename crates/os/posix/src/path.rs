@@ -19,7 +19,7 @@ pub fn normal(cwd: &[u8], path: impl AsRef<[u8]>) -> ByteString {
     [b"/", parts.join(&b'/').as_slice()].concat().into()
 }
 
-/// The directory that a path stands in.
+/// The parent directory of a path.
 pub fn parent(path: &[u8]) -> &[u8] {
     match path.iter().rposition(|byte| *byte == b'/') {
         Some(0) | None => b"/",
@@ -42,7 +42,8 @@ pub fn ancestors(path: &[u8]) -> impl Iterator<Item = &[u8]> {
     std::iter::successors(Some(path), |path| (*path != b"/").then(|| parent(path))).skip(1)
 }
 
-/// The paths that words of a command may mean, its working directory included when there are none.
+/// The paths that a command's arguments may refer to. Includes the working directory if there are
+/// no operands.
 pub fn meant(cwd: &[u8], words: &[ByteString]) -> Vec<ByteString> {
     let word = |word: &ByteString| {
         // `--data-dir=x` and `VAR=x`.
@@ -61,7 +62,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn words_may_mean_paths() {
+    fn arguments_resolve_to_candidate_paths() {
         let meant = |words: &[&str]| {
             let words: Vec<ByteString> = words.iter().map(|word| (*word).into()).collect();
             super::meant(b"/root", &words)

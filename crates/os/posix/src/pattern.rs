@@ -1,4 +1,5 @@
-//! Shell patterns: `*`, `?` and `[...]`, for globbing, `case` and `${v%p}`. A backslash protects.
+//! Shell patterns: `*`, `?` and `[...]`, for globbing, `case` and `${v%p}`. A backslash escapes the
+//! next character.
 
 use std::ops::Range;
 
@@ -9,7 +10,8 @@ pub fn matches(pattern: &str, text: &str) -> bool {
     matches_chars(&pattern, &text)
 }
 
-/// Iterative with one point to come back to, so the time is bounded by the product of lengths.
+/// Iterative with a single backtracking point, so the time is bounded by the product of the
+/// lengths.
 fn matches_chars(pattern: &[char], text: &[char]) -> bool {
     let (mut p, mut t) = (0, 0);
     let mut back: Option<(usize, usize)> = None;
@@ -114,7 +116,7 @@ pub fn class_contains(name: &str, c: char) -> bool {
     }
 }
 
-/// Text with every special character protected.
+/// Escapes every special character.
 pub fn escape(text: &str) -> String {
     let mut out = String::new();
     for c in text.chars() {
@@ -144,16 +146,16 @@ pub fn trim(text: &str, pattern: &str, suffix: bool, longest: bool) -> String {
     rest.iter().collect()
 }
 
-/// Where a match must stand.
+/// Where a match must occur.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Anchor {
-    /// Anywhere, and so often.
+    /// Anywhere, at most this many times.
     Times(usize),
     Start,
     End,
 }
 
-/// Where a text matches, in bytes: the longest match at each place, for `${v/p/r}` and its relatives.
+/// Byte ranges of the longest match at each position, for `${v/p/r}` and its variants.
 pub fn places(text: &str, pattern: &str, anchor: Anchor) -> Vec<Range<usize>> {
     let pattern: Vec<char> = pattern.chars().collect();
     let chars: Vec<char> = text.chars().collect();

@@ -31,7 +31,7 @@ impl From<WriteError> for Exit {
     }
 }
 
-/// Deepest nesting of shells and the programs that they run, for the sake of the stack.
+/// Maximum nesting of shells and programs, to avoid a stack overflow.
 pub const DEPTH_MAX: u32 = 40;
 
 /// Exported variables by name.
@@ -43,26 +43,25 @@ pub struct Process {
     pub args: Vec<ByteString>,
     pub env: Env,
     pub cwd: ByteString,
-    /// As whom it runs.
     pub user: User,
     pub io: Io,
     /// The machine that it runs on.
     pub kernel: Rc<dyn Kernel>,
     /// Its pid, its group and its signals.
     pub proc: Rc<Proc>,
-    /// How many shells are around it.
+    /// The number of enclosing shells.
     pub depth: u32,
 }
 
 impl Process {
-    /// Runs the program that the words name, to its end or until a signal ends it.
+    /// Runs the program named by `args` until it exits or a signal kills it.
     pub fn run(self) -> Watch {
         let proc = self.proc.clone();
         let kernel = self.kernel.as_process(proc.pid);
         proc.watch(kernel.programs().run(Process { kernel: kernel.clone(), ..self }))
     }
 
-    /// A process like this one that this one starts, with other words.
+    /// Creates a child process with other arguments. It inherits everything else.
     pub fn child<W: Into<ByteString>>(&self, words: impl IntoIterator<Item = W>) -> Process {
         let proc = self.kernel.add_process(self.proc.pid, Some(self.proc.group));
         let args = words.into_iter().map(Into::into).collect();
@@ -74,7 +73,7 @@ impl Process {
         Process { kernel: self.kernel.as_user(user), user, ..self }
     }
 
-    /// `PATH` as it has it.
+    /// The value of `PATH`.
     pub fn search_path(&self) -> Cow<'_, str> {
         self.env.get("PATH").map_or(Cow::Borrowed(""), ByteString::text)
     }
@@ -84,7 +83,7 @@ impl Process {
         self.args.first().map_or(Cow::Borrowed(""), ByteString::text)
     }
 
-    /// The words behind the name.
+    /// The arguments after the command name.
     pub fn words(&self) -> &[ByteString] {
         self.args.get(1..).unwrap_or_default()
     }
@@ -115,13 +114,13 @@ impl Process {
         }
     }
 
-    /// Prints `NAME: text` on standard error and gives back the status.
+    /// Prints `NAME: text` on standard error and returns `status`.
     pub async fn fail(&self, status: i32, text: impl AsRef<str>) -> ToolResult {
         self.err(format!("{}: {}\n", self.name(), text.as_ref())).await?;
         Ok(status)
     }
 
-    /// The same for an option that is refused, as most of coreutils do it.
+    /// Reports a rejected option as most of coreutils do, and returns `status`.
     pub async fn refuse(&self, status: i32, refused: &Refused) -> ToolResult {
         self.err(usual_refusal(&self.name(), refused)).await?;
         Ok(status)
@@ -136,7 +135,7 @@ impl Process {
         self.env.iter().map(|(name, value)| (name.clone(), value.text().into())).collect()
     }
 
-    /// The machine's name as its programs tell it.
+    /// The host name that programs report.
     pub fn host_name(&self) -> String {
         self.env.get("HOSTNAME").map_or_else(|| self.kernel.name().into(), ToString::to_string)
     }
@@ -145,7 +144,8 @@ impl Process {
         path::normal(&self.cwd, name)
     }
 
-    /// The paths that its words may mean, its working directory included when there are no words.
+    /// The paths that the arguments may refer to. Includes the working directory if there are no
+    /// operands.
     pub fn paths(&self) -> Vec<ByteString> {
         path::meant(&self.cwd, self.words())
     }
@@ -166,12 +166,13 @@ impl Process {
             Kind::Directory => Err(IS_DIRECTORY),
             Kind::File(file) => Ok(Reader::new(Fd::file(&self.kernel, file, false))),
             Kind::Device(device) => Ok(Reader::new(Fd::device(&self.kernel, device))),
-            // Whoever reads is led on.
+            // `readable` follows links, so it never returns one.
             Kind::Link(_) => Err(NOT_FOUND),
         }
     }
 
-    /// What `/dev/stdin`, `/dev/stdout`, `/dev/stderr` and `/dev/fd/N` lead to; None for any other path.
+    /// The descriptor for `/dev/stdin`, `/dev/stdout`, `/dev/stderr` or `/dev/fd/N`; `None` for any
+    /// other path.
     pub fn open_fd(&self, name: &[u8]) -> Option<Result<Fd, FsError>> {
         let number = match name {
             b"/dev/stdin" => Some(0),

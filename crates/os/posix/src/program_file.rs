@@ -1,11 +1,11 @@
-//! Programs of etcd's as files, which a machine without them gets from an archive.
+//! Stub executables for etcd's programs, which a machine can install from an archive.
 //!
-//! Such a file has a few bytes: its head is that of a program for Linux, and behind it stand its name and
-//! release. The code is the lab's own.
+//! A stub is a Linux ELF header followed by the program's name and release. Running it runs the
+//! lab's implementation.
 
 use proto::Release;
 
-/// What an executable file is.
+/// The program that a stub stands for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ProgramFile {
     /// `etcd`, `etcdctl` or `etcdutl`, whatever the file is called.
@@ -13,7 +13,7 @@ pub struct ProgramFile {
     pub release: Release,
 }
 
-/// Of ELF for x86-64, little-endian.
+/// The ELF header for little-endian x86-64.
 const HEAD: &[u8] = b"\x7fELF\x02\x01\x01\0\0\0\0\0\0\0\0\0\x02\0\x3e\0\x01\0\0\0";
 const MARK: &str = "etcd-lab program ";
 
@@ -31,7 +31,7 @@ impl ProgramFile {
     }
 }
 
-/// A program for some machine, of which the lab has none.
+/// Whether the bytes are an ELF executable. The lab can run only its own stubs.
 pub fn is_foreign_program(bytes: &[u8]) -> bool {
     bytes.starts_with(&HEAD[..4])
 }

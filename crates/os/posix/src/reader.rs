@@ -10,7 +10,7 @@ pub struct Reader {
 }
 
 const CHUNK_BYTES: usize = 1 << 14;
-/// Most that one process reads into memory.
+/// Maximum number of bytes that one process reads into memory.
 const ALL_BYTES_MAX: usize = 64 << 20;
 
 impl Reader {
@@ -29,7 +29,7 @@ impl Reader {
         self.fd.read(CHUNK_BYTES).await
     }
 
-    /// What was read and not given out yet.
+    /// Buffered bytes that have not been consumed yet.
     pub fn ahead(&self) -> &[u8] {
         &self.buffer[self.start..]
     }

@@ -12,7 +12,7 @@ pub enum Dialect {
     Fixed,
 }
 
-/// Compiles; the error says what is wrong.
+/// Compiles a regular expression. The error is a message for the user.
 pub fn compile(text: &str, dialect: Dialect, ignore_case: bool) -> Result<Regex, String> {
     let translated = match dialect {
         Dialect::Fixed => regex_lite::escape(text),
@@ -29,7 +29,7 @@ pub fn finds(expression: &str, text: &str) -> Result<bool, String> {
     compile(expression, Dialect::Extended, false).map(|regex| regex.is_match(text))
 }
 
-/// What an extended expression and its groups have found in a text; none if nothing was.
+/// The match of an extended expression, followed by its capture groups. Empty if there is no match.
 pub fn groups(expression: &str, text: &str, ignore_case: bool) -> Result<Vec<String>, String> {
     let regex = compile(expression, Dialect::Extended, ignore_case)?;
     let Some(captures) = regex.captures(text) else { return Ok(Vec::new()) };

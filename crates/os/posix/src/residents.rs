@@ -1,10 +1,10 @@
-//! What lives on a machine as long as it does, beside its processes: what manages its services, say.
+//! Components that live as long as a machine but are not processes, such as the service manager.
 
 use std::any::Any;
 use std::cell::RefCell;
 use std::rc::Rc;
 
-/// Known by their types, so that a machine needs to know none of them.
+/// Looked up by type, so that the machine does not depend on any of them.
 #[derive(Default)]
 pub struct Residents(RefCell<Vec<Rc<dyn Any>>>);
 

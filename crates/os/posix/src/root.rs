@@ -1,9 +1,10 @@
-//! What a container has in place of its machine's files: a root folder of its own, and folders of the machine that are
-//! mounted in it. It has a name of its own, too. Left out: other file systems, and folders that can only be read.
+//! A container's view of the machine: its root directory, bind mounts and host name.
+//!
+//! Left out: other file systems and read-only mounts.
 
 use crate::bytes::ByteString;
 
-/// A folder or file of the machine that a container has under a path of its own.
+/// A bind mount of one of the machine's directories or files.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mount {
     pub inside: ByteString,
@@ -13,21 +14,21 @@ pub struct Mount {
 /// All paths are absolute and normal.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Root {
-    /// What the container calls `/`.
+    /// The machine's directory that is the container's `/`.
     pub folder: ByteString,
     pub mounts: Vec<Mount>,
-    /// What `hostname` says in it.
+    /// The container's host name.
     pub host_name: String,
 }
 
-/// What follows a folder in a path that lies in it.
+/// The rest of `path` after the directory, if `path` is inside it.
 fn below<'p>(path: &'p [u8], folder: &[u8]) -> Option<&'p [u8]> {
     let rest = path.strip_prefix(folder)?;
     (rest.is_empty() || rest.starts_with(b"/")).then_some(rest)
 }
 
 impl Root {
-    /// The machine's path for one of the container.
+    /// Translates a container path to the machine's path.
     pub fn outside(&self, path: &[u8]) -> ByteString {
         let found = self.mounts.iter().filter_map(|it| Some((it, below(path, &it.inside)?)));
         match found.max_by_key(|(it, _)| it.inside.len()) {
@@ -37,7 +38,8 @@ impl Root {
         }
     }
 
-    /// The container's path for one of the machine, which it may not have at all.
+    /// Translates a machine path to the container's. A path outside the container is returned
+    /// unchanged.
     pub fn inside(&self, path: &[u8]) -> ByteString {
         let found = self.mounts.iter().filter_map(|it| Some((it, below(path, &it.outside)?)));
         match found.max_by_key(|(it, _)| it.outside.len()) {
@@ -56,7 +58,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_innermost_mount_counts_and_paths_come_back_as_they_went() {
+    fn the_innermost_mount_wins_and_paths_round_trip() {
         let mount =
             |inside: &str, outside: &str| Mount { inside: inside.into(), outside: outside.into() };
         let mounts =

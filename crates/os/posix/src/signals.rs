@@ -1,13 +1,16 @@
-//! Processes as the kernel knows them: pids, groups, signals and how each came to its end.
+//! The kernel's side of processes: pids, process groups, signals and exit statuses.
 //!
-//! A process is a future under [`Proc::watch`]. A signal that it does not handle drops that future
-//! and with it all that runs inside; a program that wants SIGINT or SIGTERM for itself asks with
-//! [`Proc::catch`]. Ctrl-C goes to every process of the foreground group, as from a terminal. A
-//! shell that waits for a program leaves SIGINT to it and dies only if the program did, as bash
-//! does. A shell says with [`Proc::trap`] which signals it wants to hear of, or not at all. A process that
-//! is stopped stands still with its threads ([`Proc::thread`]) and its members of etcd; what it has started in
-//! its foreground does so too, where the real one goes on. Left out: sessions, orphaned groups, core dumps,
-//! Ctrl-Z, and the signals of real time.
+//! A process is a future under [`Proc::watch`]. An unhandled signal drops that future and
+//! everything running in it. A program handles SIGINT and SIGTERM with [`Proc::catch`]; a shell
+//! traps or ignores signals with [`Proc::trap`].
+//!
+//! Ctrl-C goes to every process of the foreground group. As in bash, a shell that is waiting for a
+//! program defers SIGINT and dies only if the program did.
+//!
+//! Stopping a process suspends its threads ([`Proc::thread`]) and its etcd members. Unlike on
+//! Linux, it also suspends its foreground children.
+//!
+//! Left out: sessions, orphaned groups, core dumps, Ctrl-Z and real-time signals.
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, VecDeque};
@@ -62,14 +65,14 @@ pub const SIGNALS: [(&str, i32); 31] = [
     ("SYS", 31),
 ];
 
-/// Signals that do nothing to who has no handler: a child's end, going on, urgent data, a window's size.
+/// Signals that are ignored by default: SIGCHLD, SIGCONT, SIGURG and SIGWINCH.
 const IGNORED: [i32; 4] = [17, SIGCONT, 23, 28];
 
-/// What a process has said of a signal.
+/// A process's disposition for a signal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Trap {
     Ignored,
-    /// It is kept until the process asks.
+    /// The signal is queued until the process takes it.
     Heard,
 }
 
@@ -83,7 +86,7 @@ pub fn signal_number(word: &str) -> Option<i32> {
     SIGNALS.into_iter().find(|(known, _)| *known == name).map(|(_, number)| number)
 }
 
-/// A process group: who gets Ctrl-C, and whom `kill %1` means.
+/// A process group, the target of Ctrl-C and of `kill %1`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Group {
     /// The console's own shell.
@@ -94,7 +97,7 @@ pub enum Group {
     Job(u32),
 }
 
-/// What befalls a process, as far as its machine must know.
+/// A process state change that the machine must be notified of.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Change {
     /// By a signal.
@@ -123,7 +126,7 @@ impl End {
 
 /// The processes of a machine, in the order of their pids.
 pub trait Processes {
-    /// A new process. Without a group it leads a job of its own.
+    /// Creates a process. Without a group, it becomes the leader of a new job.
     fn add_process(&self, parent: u32, group: Option<Group>) -> Rc<Proc>;
 
     /// All that have not ended.
@@ -170,7 +173,7 @@ pub struct Proc {
     pub group: Group,
     /// As `ps` shows it.
     command: RefCell<String>,
-    /// Tells its machine.
+    /// Notifies the machine of state changes.
     tell: Box<dyn Fn(Change)>,
     /// How many [`Catch`]es there are.
     handlers: Cell<u32>,
@@ -183,13 +186,13 @@ pub struct Proc {
     trapped: RefCell<VecDeque<i32>>,
     death: Cell<Option<i32>>,
     stopped: Cell<bool>,
-    /// It does what it was started for (`sd_notify`).
+    /// The process has reported readiness (`sd_notify`).
     ready: Cell<bool>,
     wakers: RefCell<Vec<Waker>>,
 }
 
 impl Proc {
-    /// For a machine's table, which hears of its changes.
+    /// Creates an entry for the machine's process table, which `tell` notifies of state changes.
     pub fn new(pid: u32, parent: u32, group: Group, tell: Box<dyn Fn(Change)>) -> Proc {
         Proc {
             pid,
@@ -210,7 +213,7 @@ impl Proc {
         }
     }
 
-    /// From here on it does what it was started for.
+    /// Reports readiness, like `sd_notify`.
     pub fn tell_ready(&self) {
         self.ready.set(true);
         self.wake();
@@ -229,12 +232,12 @@ impl Proc {
         .await;
     }
 
-    /// From here on it runs this program.
+    /// Sets the command line, as `exec` does.
     pub fn becomes(&self, words: &[ByteString]) {
         self.command.replace(joined(words));
     }
 
-    /// The words of the program that it runs.
+    /// The command line.
     pub fn command(&self) -> String {
         self.command.borrow().clone()
     }
@@ -250,7 +253,7 @@ impl Proc {
         self.stopped.get()
     }
 
-    /// Its machine has stopped it or lets it go on, and need not be told.
+    /// Stops or resumes the process on the machine's behalf, without notifying the machine.
     pub fn set_stopped(&self, is_stopped: bool) {
         self.stopped.set(is_stopped);
         self.wake();
@@ -263,24 +266,24 @@ impl Proc {
         }
     }
 
-    /// It wants SIGINT for itself.
+    /// Whether the process has a SIGINT handler.
     pub fn handles_interrupt(&self) -> bool {
         self.handlers.get() > 0
     }
 
-    /// Delivers a signal: to its handler, or by default.
+    /// Delivers a signal to its handler, or takes the default action.
     pub fn signal(&self, number: i32) {
         let handled = self.handlers.get() > 0;
         let trap = self.traps.borrow().get(&number).copied();
         if number == SIGCONT {
-            // Also who ignores it goes on.
+            // SIGCONT resumes the process even if it is ignored.
             self.change(false);
         }
         match number {
             0 => return,
             _ if trap == Some(Trap::Ignored) => return,
             _ if trap == Some(Trap::Heard) => self.trapped.borrow_mut().push_back(number),
-            // A console's shell ignores what would end it.
+            // A console's shell ignores fatal signals.
             _ if self.group == Group::Console => return,
             SIGSTOP..=22 => self.change(true),
             _ if IGNORED.contains(&number) => return,
@@ -292,8 +295,8 @@ impl Proc {
         self.wake();
     }
 
-    /// Says what a signal does from now on; None gives the default back. Nobody can change what SIGKILL
-    /// and SIGSTOP do.
+    /// Sets a signal's disposition; `None` restores the default. SIGKILL and SIGSTOP cannot be
+    /// changed.
     pub fn trap(&self, number: i32, trap: Option<Trap>) {
         match trap.filter(|_| ![SIGKILL, SIGSTOP].contains(&number)) {
             Some(trap) => self.traps.borrow_mut().insert(number, trap),
@@ -301,24 +304,24 @@ impl Proc {
         };
     }
 
-    /// The signals that it ignores, as its children do too.
+    /// The ignored signals, which children inherit.
     pub fn ignored(&self) -> Vec<i32> {
         let traps = self.traps.borrow();
         let ignored = traps.iter().filter(|(_, trap)| **trap == Trap::Ignored);
         ignored.map(|(number, _)| *number).collect()
     }
 
-    /// The next signal that it wanted to hear of.
+    /// Takes the next pending trapped signal.
     pub fn take_trapped(&self) -> Option<i32> {
         self.trapped.borrow_mut().pop_front()
     }
 
-    /// What that will be.
+    /// Peeks at the next pending trapped signal.
     pub fn next_trapped(&self) -> Option<i32> {
         self.trapped.borrow().front().copied()
     }
 
-    /// Waits until there is such a signal, and leaves it there.
+    /// Waits until a trapped signal is pending, without taking it.
     pub async fn until_trapped(&self) {
         std::future::poll_fn(|cx| {
             self.wait_for_signal(cx);
@@ -338,7 +341,7 @@ impl Proc {
         }
     }
 
-    /// Goes no further if a signal has ended it, or as long as one has stopped it.
+    /// Never resolves if a signal has killed the process, and waits while it is stopped.
     pub async fn survive(&self) {
         let is_held = || self.death.get().is_some() || self.stopped.get();
         std::future::poll_fn(|_| if is_held() { Poll::Pending } else { Poll::Ready(()) }).await;
@@ -356,7 +359,7 @@ impl Proc {
         Watch { proc: self.clone(), work: Some(work) }
     }
 
-    /// Work beside its program's, as on a thread: it stands still while the process is stopped.
+    /// Runs `work` like a thread of this process: it is suspended while the process is stopped.
     pub async fn thread(self: Rc<Self>, work: impl Future<Output = ()>) {
         let mut work = std::pin::pin!(work);
         std::future::poll_fn(|cx| {
@@ -369,7 +372,7 @@ impl Proc {
         .await;
     }
 
-    /// From here on SIGINT and SIGTERM are the program's own business.
+    /// Installs a handler for SIGINT and SIGTERM.
     pub fn catch(self: &Rc<Self>) -> Catch {
         self.handlers.set(self.handlers.get() + 1);
         Catch(self.clone())
@@ -384,7 +387,7 @@ impl Proc {
         end
     }
 
-    /// True if SIGINT came while it waited; asks once.
+    /// Returns and clears the flag that SIGINT arrived while waiting.
     pub fn take_deferred(&self) -> bool {
         self.deferred.replace(false)
     }
@@ -439,7 +442,7 @@ impl Drop for Watch {
     }
 }
 
-/// A program's wish to handle SIGINT and SIGTERM; dropping it gives the default back.
+/// A handler for SIGINT and SIGTERM. Dropping it restores the default action.
 pub struct Catch(Rc<Proc>);
 
 impl Catch {

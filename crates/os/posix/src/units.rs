@@ -134,7 +134,7 @@ pub fn format_time(wall_us: i64, format: &str) -> String {
     out + rest
 }
 
-/// The text of a conversion, what fills it up, and its usual width.
+/// A conversion's text, padding character and default width.
 fn convert(parts: &Parts, letter: char, colons: usize) -> Option<(String, char, usize)> {
     let number = |value: i64, width: usize| Some((value.to_string(), '0', width));
     let blank = |value: i64, width: usize| Some((value.to_string(), ' ', width));
@@ -199,7 +199,7 @@ fn padded(
     width: Option<usize>,
     letter: char,
 ) -> String {
-    // Of a fraction the width is how many digits are shown.
+    // For `%N`, the width is the number of digits shown.
     if letter == 'N' {
         let digits = width.unwrap_or(9).min(9);
         return format!("{text:0>9}")[..if flags.contains('-') { 9 } else { digits }].to_string();

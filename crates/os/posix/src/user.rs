@@ -1,4 +1,4 @@
-//! Who runs a process or owns a file.
+//! User IDs of processes and file owners.
 
 /// A user and its group, which has the same number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

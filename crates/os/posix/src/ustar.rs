@@ -1,26 +1,25 @@
-//! The format of tar: `ustar`, with GNU's long names. Bytes in, entries out, and back.
+//! Reads and writes tar archives: `ustar` with GNU long names.
 //!
-//! Left out: links and devices, which the lab's files do not have, sparse files, and pax's own headers,
-//! which are passed over.
+//! Left out: links, devices, sparse files, and pax headers, which are skipped.
 
-/// One thing in an archive.
+/// A file or directory in an archive.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {
-    /// As stored; a folder ends with a slash.
+    /// The name as stored. A directory's ends with a slash.
     pub name: Vec<u8>,
     pub mode: u32,
     pub owner: u32,
     pub modified_s: u64,
-    /// None for a folder.
+    /// `None` for a directory.
     pub bytes: Option<Vec<u8>>,
 }
 
 const BLOCK: usize = 512;
-/// What GNU calls a name that has a block of its own.
+/// The name of GNU's pseudo-entry that holds a long name.
 const LONG_NAME: &[u8] = b"././@LongLink";
 const NAME_BYTES: usize = 100;
 
-/// Why it is no archive, in tar's words.
+/// Why an archive cannot be read, in the categories that tar reports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Damage {
     NotTar,
@@ -36,7 +35,7 @@ fn until_zero(field: &[u8]) -> &[u8] {
     field.split(|byte| *byte == 0).next().unwrap_or_default()
 }
 
-/// The sum over a header, its own field taken for spaces.
+/// The header checksum, computed with the checksum field set to spaces.
 fn sum(header: &[u8]) -> u64 {
     let byte =
         |(at, byte): (usize, &u8)| if (148..156).contains(&at) { 32 } else { u64::from(*byte) };
@@ -46,7 +45,7 @@ fn sum(header: &[u8]) -> u64 {
 /// The entries of an archive.
 ///
 /// # Errors
-/// For what is none, and for one that ends early.
+/// If the input is not a tar archive or is truncated.
 pub fn read(mut bytes: &[u8]) -> Result<Vec<Entry>, Damage> {
     let (mut entries, mut long) = (Vec::new(), None);
     while let Some((header, rest)) = bytes.split_at_checked(BLOCK) {
@@ -85,11 +84,11 @@ pub fn read(mut bytes: &[u8]) -> Result<Vec<Entry>, Damage> {
             _ => {}
         }
     }
-    // GNU's tar takes an archive without its last blocks.
+    // GNU tar accepts an archive without the end-of-archive blocks.
     if bytes.is_empty() { Ok(entries) } else { Err(Damage::NotTar) }
 }
 
-/// An archive of these.
+/// Packs the entries into an archive.
 pub fn write(entries: &[Entry]) -> Vec<u8> {
     let mut all = Vec::new();
     for entry in entries {
@@ -106,7 +105,7 @@ pub fn write(entries: &[Entry]) -> Vec<u8> {
         }
         add(&mut all, entry, if entry.bytes.is_some() { b'0' } else { b'5' });
     }
-    // Two empty blocks, and zeros up to a record of twenty.
+    // Two empty blocks, then zero padding to a record of twenty blocks.
     all.resize((all.len() + 2 * BLOCK).next_multiple_of(20 * BLOCK), 0);
     all
 }
@@ -140,7 +139,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn what_was_packed_comes_out_again(
+        fn archives_round_trip(
             files in prop::collection::vec(("[a-z/]{1,150}", any::<Vec<u8>>(), 0u32..0o1000), 0..6),
         ) {
             let entry = |(name, bytes, mode): (String, Vec<u8>, u32)| {
@@ -158,7 +157,7 @@ mod tests {
         }
 
         #[test]
-        fn no_bytes_are_too_bad_to_be_read(bytes in any::<Vec<u8>>(), cut in 0usize..2000) {
+        fn reading_arbitrary_bytes_never_panics(bytes in any::<Vec<u8>>(), cut in 0usize..2000) {
             let _ = read(&bytes);
             let entry = Entry { name: b"a".into(), mode: 0, owner: 0, modified_s: 0, bytes: Some(bytes) };
             let all = write(&[entry]);

@@ -1,4 +1,4 @@
-//! What services and their manager have said.
+//! The journal: log lines from services and from the service manager.
 
 use std::cell::RefCell;
 use std::collections::VecDeque;
@@ -10,13 +10,13 @@ const ENTRIES_MAX: usize = 10_000;
 /// A line of the journal.
 #[derive(Clone, Debug)]
 pub(crate) struct Entry {
-    /// Running number.
+    /// Sequence number.
     pub(crate) number: u64,
     /// Microseconds since 1970.
     pub(crate) wall_us: u64,
     /// The unit that it is about.
     pub(crate) unit: String,
-    /// Who says it.
+    /// The syslog identifier of the program that logged it.
     pub(crate) identifier: String,
     pub(crate) pid: u32,
     /// As syslog counts: 3 is an error, 4 a warning, 6 information.
@@ -48,14 +48,14 @@ impl Journal {
         self.entries.borrow().back().map_or(0, |last| last.number)
     }
 
-    /// Those after a number that somebody wants, oldest first.
+    /// The matching entries after `number`, oldest first.
     pub(crate) fn after(&self, number: u64, wants: impl Fn(&Entry) -> bool) -> Vec<Entry> {
         let entries = self.entries.borrow();
         let wanted = entries.iter().filter(|entry| entry.number > number && wants(entry));
         wanted.cloned().collect()
     }
 
-    /// Resolves when there are more than up to that number.
+    /// Resolves when there is an entry after `number`.
     pub(crate) async fn beyond(&self, number: u64) {
         std::future::poll_fn(|cx: &mut Context<'_>| {
             if self.entries.borrow().back().is_some_and(|last| last.number > number) {

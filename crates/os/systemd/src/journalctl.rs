@@ -1,4 +1,4 @@
-//! `journalctl`: what services and systemd have said on this machine.
+//! `journalctl`: shows this machine's journal.
 
 use posix::{Given, Options, Process, ToolResult, User, flag, format_date, maybe, value};
 
@@ -50,7 +50,7 @@ pub(crate) static JOURNALCTL: Options = Options::new(&[
 const LINES: usize = 10;
 
 pub(crate) async fn journalctl(process: Process) -> ToolResult {
-    // A number is a word of its own, too.
+    // The optional count of `-n` may also be a separate argument.
     let mut words = process.words().to_vec();
     for at in 0..words.len().saturating_sub(1) {
         let takes = words[at].ends_with(b"n")
@@ -221,7 +221,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn moments_are_read_as_people_write_them() {
+    fn absolute_and_relative_timestamps_are_parsed() {
         let now_us = 1_767_225_600_000_000 + 3_600_000_000;
         assert_eq!(moment("2026-01-01 00:30", now_us), Some(1_767_227_400_000_000));
         assert_eq!(moment("2026-01-01", now_us), moment("today", now_us));

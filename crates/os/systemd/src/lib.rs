@@ -1,12 +1,12 @@
-//! Services of a machine: `systemd`, with `systemctl` and `journalctl`, in the ways and words of 252.
+//! `systemd`, `systemctl` and `journalctl`, with the behaviour and messages of systemd 252.
 //!
-//! A unit file is read as people write it ([`unit_file`]), its command as systemd splits it ([`words`]). The
-//! [`Manager`] runs services as processes of their machine and starts them again as they ask for; what they
-//! print goes to the [`journal`]. It lives on the machine as one of its residents, so that no machine needs to
-//! know it.
+//! [`unit_file`] parses unit files and [`words`] splits their command lines. The [`Manager`] runs
+//! services as processes and applies their restart policy; their output goes to the [`journal`].
+//! The manager is stored in the machine's [`posix::Residents`], so the machine does not depend on
+//! this crate.
 //!
-//! Left out: units other than services, dependencies between them, templates, sockets, sandboxes and limits.
-//! A setting that is known and does nothing here is named in the journal.
+//! Left out: units other than services, dependencies, templates, sockets, sandboxes and limits.
+//! Known but unsupported settings are reported in the journal.
 
 mod journal;
 mod journalctl;
@@ -25,7 +25,7 @@ use posix::{Kernel, Options, Program};
 
 pub use manager::Manager;
 
-/// The programs of this room, by name.
+/// Looks up this crate's programs by name.
 pub fn find(name: &str) -> Option<Program> {
     match name {
         "systemctl" => Some(|process| Box::pin(systemctl::systemctl(process))),
@@ -53,7 +53,7 @@ pub fn services(kernel: &dyn Kernel) -> Vec<(String, String)> {
     units.into_iter().flatten().map(|unit| (unit.name.clone(), state(&unit))).collect()
 }
 
-/// What manages the services of that machine.
+/// The machine's service manager, created on first use.
 fn manager(kernel: &dyn Kernel) -> Rc<Manager> {
     kernel.residents().get::<Manager>().unwrap_or_else(|| {
         let manager = Rc::new(Manager::default());

@@ -1,7 +1,7 @@
-//! Runs services: starts them, hears when they are ready, looks at how they end, and starts them again.
+//! The service manager: starts services, waits for readiness, handles their exit and restarts them.
 //!
-//! A unit is one task from its start until it is inactive or has failed for good. What others want of it they
-//! write into its state and ring its bell.
+//! Each unit runs as one task from its start until it is inactive or has failed permanently. Other
+//! tasks make requests by updating its state and waking it.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -17,9 +17,9 @@ use crate::spawn::{Spawned, end_text};
 
 /// systemd is the first process of every machine.
 pub(crate) const OWN_PID: u32 = 1;
-/// What a process has printed is heard within this time.
+/// Time allowed for a process's output to reach the journal.
 const LAST_WORDS_US: u64 = 500;
-/// What ends a process without anything being wrong.
+/// Signals that count as a clean exit.
 const CLEAN_SIGNALS: [i32; 4] = [posix::SIGHUP, posix::SIGINT, posix::SIGPIPE, posix::SIGTERM];
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -37,7 +37,7 @@ pub(crate) enum Active {
 }
 
 impl Active {
-    /// As systemd calls the state, and its part.
+    /// systemd's names for the state and sub-state.
     pub(crate) fn names(self) -> (&'static str, &'static str) {
         match self {
             Active::Inactive => ("inactive", "dead"),
@@ -59,9 +59,9 @@ pub(crate) enum Outcome {
     ExitCode,
     Signal,
     Timeout,
-    /// It ended well before it said that it was ready.
+    /// It exited successfully before reporting readiness.
     Protocol,
-    /// Something that it needs before its process is missing.
+    /// A resource needed to start the process is missing.
     Resources,
     StartLimit,
 }
@@ -102,11 +102,11 @@ pub(crate) struct State {
     pub(crate) restarts: u32,
     /// When it was started, in virtual time.
     starts: Vec<u64>,
-    /// Somebody wants it to end.
+    /// A stop was requested.
     stops: bool,
-    /// Somebody wants it to start at once.
+    /// An immediate start was requested, skipping the restart delay.
     hurries: bool,
-    /// How the start went for which somebody may wait.
+    /// The result of the start, for callers that are waiting for it.
     started: Option<Outcome>,
     /// The present run was active.
     was_active: bool,
@@ -121,7 +121,7 @@ pub(crate) struct Unit {
 }
 
 impl State {
-    /// It forgets how its last run went.
+    /// Clears the record of the last run.
     pub(crate) fn reset(&mut self) {
         *self = State { loaded: self.loaded.take(), ..State::default() };
     }
@@ -176,7 +176,7 @@ pub(crate) enum Refusal {
     NoReload,
 }
 
-/// A process and all that came of it.
+/// A process and all its descendants.
 pub(crate) fn tree(kernel: &dyn Kernel, pid: u32) -> Vec<Rc<Proc>> {
     let (mut pids, mut found) = (vec![pid], Vec::new());
     for proc in kernel.alive() {
@@ -195,7 +195,7 @@ pub struct Manager {
 }
 
 impl Manager {
-    /// The unit as it is known or, if it does nothing, as its files are now.
+    /// Looks up a unit. An inactive unit is reloaded from its files first.
     pub(crate) fn unit(&self, kernel: &dyn Kernel, name: &str) -> Option<Rc<Unit>> {
         let known = self.units.borrow().get(name).cloned();
         let is_idle = |unit: &Rc<Unit>| unit.state.borrow().active == Active::Inactive;
@@ -242,7 +242,7 @@ impl Manager {
         }
     }
 
-    /// The unit runs by files that are others now.
+    /// Whether the unit's files have changed since it was loaded.
     pub(crate) fn is_stale(&self, kernel: &dyn Kernel, unit: &Unit) -> bool {
         let files = service::files(kernel.files(), &unit.name);
         unit.loaded().is_some_and(|loaded| loaded.files != files)
@@ -266,7 +266,7 @@ impl Manager {
         });
     }
 
-    /// systemd's own words.
+    /// Logs a message from systemd itself.
     pub(crate) fn log(&self, kernel: &dyn Kernel, unit: &str, text: String) {
         self.add(kernel, unit, ("systemd", OWN_PID), text);
     }
@@ -357,7 +357,7 @@ impl Manager {
         if active == Active::Running {
             state.began_us = now_us;
         } else if state.active == Active::Running {
-            // Shorter than a moment is not never.
+            // At least 1, because 0 means that the unit was never active.
             state.lasted_us = now_us.saturating_sub(state.began_us).max(1);
         }
         (state.active, state.since_us) = (active, now_us);
@@ -365,7 +365,8 @@ impl Manager {
         unit.ring();
     }
 
-    /// Whoever waits hears how the first run went, whatever comes after.
+    /// Records the result of the start. Waiters see the first attempt's result, regardless of
+    /// restarts.
     fn started(&self, unit: &Unit, outcome: Outcome) {
         let mut state = unit.state.borrow_mut();
         state.was_active |= outcome == Outcome::Success;
@@ -374,7 +375,7 @@ impl Manager {
         unit.ring();
     }
 
-    /// A status shows what was said from here on.
+    /// Marks the journal position from which `systemctl status` shows lines.
     fn mark(&self, unit: &Unit) {
         unit.state.borrow_mut().journal_from = self.journal.last();
     }
@@ -484,7 +485,7 @@ impl Manager {
         is_too_often
     }
 
-    /// A condition is not met: nothing starts, and nothing is tried again.
+    /// Checks the unit's conditions. If one is not met, the unit is neither started nor retried.
     fn is_skipped(&self, kernel: &dyn Kernel, unit: &Unit, service: &Service) -> bool {
         let is_unmet =
             |(path, wanted): &&(String, bool)| kernel.files().exists(path.as_bytes()) != *wanted;
@@ -498,7 +499,7 @@ impl Manager {
         true
     }
 
-    /// One life of the service's process.
+    /// Runs the service once, without restarts.
     async fn once(
         self: &Rc<Self>,
         kernel: &Rc<dyn Kernel>,
@@ -606,7 +607,7 @@ impl Manager {
             .await;
             match next {
                 Next::Ended(end) => {
-                    // Its last words come before its end.
+                    // Let its final output reach the journal before the exit message.
                     kernel.sleep_us(LAST_WORDS_US).await;
                     let outcome = self.ended(kernel, unit, end);
                     return match outcome {
@@ -616,7 +617,7 @@ impl Manager {
                     };
                 }
                 Next::Ready => {
-                    // What it said before stands before it.
+                    // Let its earlier output reach the journal before the start message.
                     kernel.sleep_us(LAST_WORDS_US).await;
                     is_ready = true;
                     timer = Box::pin(patience(u64::MAX));
@@ -671,7 +672,7 @@ impl Manager {
         outcome
     }
 
-    /// A command beside the main one; whether it went well.
+    /// Runs a control command, such as `ExecStartPre=`. Returns whether it succeeded.
     async fn helper(
         self: &Rc<Self>,
         kernel: &Rc<dyn Kernel>,

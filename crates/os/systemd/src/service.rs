@@ -1,4 +1,4 @@
-//! What a unit file says of a service, with systemd's defaults for the rest.
+//! A service's configuration, loaded from its unit files with systemd's defaults.
 
 use posix::{Files, Kernel, Kind, SIGCONT, path};
 
@@ -6,7 +6,7 @@ use crate::settings::{Effect, effect};
 use crate::unit_file::{Setting, read};
 use crate::words::{specified, split};
 
-/// Where unit files are looked for, the first before the others.
+/// The search path for unit files, in order of precedence.
 const FOLDERS: [&str; 4] = [
     "/etc/systemd/system",
     "/run/systemd/system",
@@ -19,7 +19,7 @@ const FOLDERS: [&str; 4] = [
 pub(crate) enum Type {
     Simple,
     Exec,
-    /// It says so itself.
+    /// When the service reports readiness.
     Notify,
     Oneshot,
 }
@@ -89,7 +89,7 @@ pub(crate) struct Service {
     pub(crate) env: Vec<(String, String)>,
     /// Paths, each with whether it may be missing.
     pub(crate) env_files: Vec<(String, bool)>,
-    /// Folders that are made for the service, as paths.
+    /// Paths of the directories to create for the service.
     pub(crate) folders: Vec<String>,
     /// Paths that must exist, or must not.
     pub(crate) conditions: Vec<(String, bool)>,
@@ -98,7 +98,7 @@ pub(crate) struct Service {
 }
 
 impl Service {
-    /// Asks its processes to end. Those that were stopped go on, or they would not hear of it.
+    /// Sends the kill signal, followed by SIGCONT so that stopped processes can handle it.
     pub(crate) fn terminate(&self, kernel: &dyn Kernel, pid: u32) {
         kernel.signal_tree(pid, self.kill_signal);
         kernel.signal_tree(pid, SIGCONT);
@@ -141,11 +141,11 @@ impl Default for Service {
 /// A unit as it was read from its files.
 #[derive(Clone, Debug)]
 pub(crate) struct Loaded {
-    /// The unit's own file first, then what was dropped in, each with its text.
+    /// Path and contents of the unit file, followed by its drop-ins.
     pub(crate) files: Vec<(String, String)>,
     /// The error says why the unit cannot be used.
     pub(crate) service: Result<Service, String>,
-    /// What the journal hears of its files.
+    /// Warnings about the files, for the journal.
     pub(crate) problems: Vec<String>,
 }
 
@@ -218,12 +218,12 @@ struct Loading<'u> {
     unit: &'u str,
     host: &'u str,
     service: Service,
-    /// Something is wrong that systemd does not pass over.
+    /// An error makes the unit unusable.
     is_fatal: bool,
 }
 
 impl Loading<'_> {
-    /// The error is what the journal hears of the setting.
+    /// Applies a setting. The error is a warning for the journal.
     fn take(&mut self, setting: &Setting) -> Result<(), String> {
         let Setting { section, key, value, .. } = setting;
         match effect(section, key) {
@@ -241,7 +241,7 @@ impl Loading<'_> {
         }
     }
 
-    /// The error is what systemd says of a value that it passes over.
+    /// Sets a value. The error is systemd's warning for an invalid one.
     fn set(&mut self, key: &str, value: &str) -> Result<(), String> {
         let specified = |text: &str| specified(text, self.unit, self.host);
         let command = || command(&specified(value));
@@ -253,7 +253,7 @@ impl Loading<'_> {
             };
             time_us(value).ok_or(format!("Failed to parse {what}, ignoring: {value}"))
         };
-        // A service may take as long as it likes where it is given no time at all.
+        // A timeout of 0 disables the timeout.
         let patience = || time().map(|us| if us == 0 { u64::MAX } else { us });
         let words =
             || split(&specified(value)).map_err(|()| format!("Invalid syntax, ignoring: {value}"));
@@ -389,7 +389,7 @@ impl Loading<'_> {
     }
 }
 
-/// The error says whether the unit can run without it.
+/// Parses a command line. The error includes whether it is fatal for the unit.
 fn command(text: &str) -> Result<Command, (String, bool)> {
     let marks = text.find(|c: char| !"-@:+!".contains(c)).unwrap_or(text.len());
     let (marks, rest) = text.split_at(marks);
@@ -456,7 +456,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_is_told_as_systemd_tells_it() {
+    fn unit_file_errors_match_systemd() {
         // As `systemd-analyze verify` of 252 answers.
         let unit = loaded("[Unit]\nDescription=x\n[Service]\nExec=/bin/true\n");
         assert_eq!(
@@ -472,7 +472,7 @@ mod tests {
     }
 
     #[test]
-    fn no_time_means_at_once_for_ever_or_without_a_limit() {
+    fn zero_disables_restart_delay_timeout_and_start_limit() {
         let text = "[Unit]\nStartLimitIntervalSec=0\n[Service]\nExecStart=/bin/true\nRestartSec=0\n\
                     TimeoutStartSec=0\n";
         let service = loaded(text).service.expect("it can be used");
@@ -481,7 +481,7 @@ mod tests {
     }
 
     #[test]
-    fn a_setting_without_effect_is_told() {
+    fn an_unsupported_setting_is_reported() {
         let unit = loaded("[Service]\nExecStart=/bin/true\nExecStartPost=/bin/true\nGroup=etcd\n");
         let why = "ExecStartPost= in section [Service] is not in this lab, ignoring.";
         assert_eq!(unit.problems, [format!("/etc/systemd/system/x.service:3: {why}")]);

@@ -1,13 +1,13 @@
-//! The settings of unit files, as `systemd --dump-configuration-items` of 252 lists them, and what comes of each
-//! here.
+//! The unit file settings that `systemd --dump-configuration-items` lists in version 252, and how
+//! each is handled here.
 
-/// What comes of a setting.
+/// How a setting is handled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Effect {
     Obeyed,
-    /// There is nothing on a machine of the lab that it could change.
+    /// Accepted, but has no effect on a lab machine.
     Idle,
-    /// The real one obeys it and this one says so.
+    /// Supported by systemd; reported as unsupported here.
     Absent,
     Unknown,
 }
@@ -24,17 +24,17 @@ pub(crate) fn effect(section: &str, key: &str) -> Effect {
     found.map_or(Effect::Unknown, |(_, effect)| effect)
 }
 
-/// Obeyed in `[Unit]`.
+/// Implemented `[Unit]` settings.
 const UNIT: &str = "\
     Description Documentation StartLimitIntervalSec StartLimitInterval StartLimitBurst \
     ConditionPathExists AssertPathExists";
 
-/// Without anything to change, in `[Unit]`.
+/// Ignored `[Unit]` settings.
 const UNIT_IDLE: &str = "\
     After Before Wants Requires BindsTo PartOf Conflicts DefaultDependencies SourcePath \
     RequiresMountsFor";
 
-/// Not in this lab, of `[Unit]`.
+/// Unsupported `[Unit]` settings.
 const UNIT_ABSENT: &str = "\
     Requisite BindTo Upholds OnSuccess OnFailure PropagatesReloadTo PropagateReloadTo \
     ReloadPropagatedFrom PropagateReloadFrom PropagatesStopTo StopPropagatedFrom JoinsNamespaceOf \
@@ -58,14 +58,14 @@ const UNIT_ABSENT: &str = "\
     AssertUser AssertGroup AssertControlGroupController AssertOSRelease AssertMemoryPressure \
     AssertCPUPressure AssertIOPressure CollectMode";
 
-/// Obeyed in `[Service]`.
+/// Implemented `[Service]` settings.
 const SERVICE: &str = "\
     ExecStartPre ExecStart ExecReload ExecStop RestartSec TimeoutSec TimeoutStartSec \
     TimeoutStopSec Type Restart RemainAfterExit WorkingDirectory User \
     Environment EnvironmentFile SyslogIdentifier StateDirectory RuntimeDirectory \
     KillSignal StartLimitInterval StartLimitBurst";
 
-/// Without anything to change, in `[Service]`.
+/// Ignored `[Service]` settings.
 const SERVICE_IDLE: &str = "\
     Group NotifyAccess KillMode SendSIGKILL Nice OOMScoreAdjust IOSchedulingClass IOSchedulingPriority \
     CPUSchedulingPolicy CPUSchedulingPriority UMask LimitCPU LimitFSIZE LimitDATA LimitSTACK \
@@ -78,7 +78,7 @@ const SERVICE_IDLE: &str = "\
     RestrictRealtime RestrictSUIDSGID SystemCallFilter SystemCallArchitectures \
     MemoryDenyWriteExecute LockPersonality CPUQuota CPUWeight MemoryMax MemoryHigh MemoryLimit";
 
-/// Not in this lab, of `[Service]`.
+/// Unsupported `[Service]` settings.
 const SERVICE_ABSENT: &str = "\
     ExecStartPost SuccessExitStatus StateDirectoryMode RuntimeDirectoryMode PIDFile ExecCondition ExecStopPost TimeoutAbortSec TimeoutStartFailureMode \
     TimeoutStopFailureMode RuntimeMaxSec RuntimeRandomizedExtraSec WatchdogSec StartLimitAction \
@@ -110,11 +110,11 @@ const SERVICE_ABSENT: &str = "\
     SocketBindAllow SocketBindDeny RestrictNetworkInterfaces SendSIGHUP RestartKillSignal \
     FinalKillSignal WatchdogSignal";
 
-/// Obeyed in `[Install]`.
+/// Implemented `[Install]` settings.
 const INSTALL: &str = "\
     WantedBy RequiredBy";
 
-/// Not in this lab, of `[Install]`.
+/// Unsupported `[Install]` settings.
 const INSTALL_ABSENT: &str = "\
     Alias Also DefaultInstance";
 

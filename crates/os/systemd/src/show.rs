@@ -1,4 +1,4 @@
-//! What `systemctl status` and `journalctl` print.
+//! Output formatting for `systemctl status` and `journalctl`.
 
 use std::rc::Rc;
 
@@ -38,7 +38,7 @@ fn quoted(words: &[String]) -> String {
     words.iter().map(word).collect::<Vec<_>>().join(" ")
 }
 
-/// The status of a unit, and what `systemctl status` ends with.
+/// The output and exit code of `systemctl status` for a unit.
 pub(crate) fn status(
     manager: &Manager,
     kernel: &dyn Kernel,
@@ -47,7 +47,7 @@ pub(crate) fn status(
 ) -> (String, i32) {
     let loaded = unit.loaded();
     let known = unit.state.borrow();
-    // What nobody wants and does nothing is forgotten.
+    // systemd discards the state of an inactive unit that is not enabled.
     let is_wanted = |service: &Service| wants_links(kernel, &unit.name, service);
     let service = loaded.as_ref().and_then(|loaded| loaded.service.as_ref().ok());
     let is_forgotten = known.active == Active::Inactive && !service.is_some_and(is_wanted);
@@ -95,7 +95,7 @@ pub(crate) fn status(
         _ if state.active == Active::Running => String::new(),
         outcome => format!(" (Result: {})", outcome.name()),
     };
-    // A unit that has failed says why in place of its part.
+    // A failed unit shows its result instead of its sub-state.
     let sub = if state.active == Active::Failed { String::new() } else { format!(" ({sub})") };
     let since = match state.since_us {
         0 => String::new(),
@@ -139,7 +139,7 @@ pub(crate) fn status(
             Some(end) => {
                 let end = match end {
                     End::Signal(_) => end_text(end).replace("status=", "signal="),
-                    // Those have names in the journal alone.
+                    // These exit codes are shown with names only in the journal.
                     End::Status(status @ 2..=7) => format!("code=exited, status={status}"),
                     End::Status(_) => end_text(end),
                 };

@@ -1,4 +1,5 @@
-//! Makes processes of commands as systemd does: environment, user, folders, and what becomes of their output.
+//! Starts commands as systemd does: sets up the environment, user and directories, and captures the
+//! output.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -15,14 +16,14 @@ use crate::words::expanded;
 
 const PIPE_BYTES: usize = 64 << 10;
 
-/// How a command came to run, or not.
+/// The result of spawning a command.
 pub(crate) enum Spawned {
     Runs(Rc<Proc>, Watch),
-    /// It ended before its program.
+    /// The process failed before executing its program.
     Broken(Broken),
 }
 
-/// What such a process says, and its status.
+/// The messages and exit status of a process that failed before executing its program.
 pub(crate) struct Broken {
     name: String,
     pid: u32,
@@ -31,7 +32,7 @@ pub(crate) struct Broken {
 }
 
 impl Manager {
-    /// Starts a command as systemd does. The error is what keeps it from making a process at all.
+    /// Starts a command as systemd does. Fails if no process can be created at all.
     pub(crate) fn spawn(
         self: &Rc<Self>,
         kernel: &Rc<dyn Kernel>,
@@ -132,14 +133,14 @@ impl Manager {
         Ok(Spawned::Runs(proc, process.run()))
     }
 
-    /// Puts the last words of a process that did not come to its program into the journal.
+    /// Logs the messages of a process that failed before executing its program.
     pub(crate) fn tell(&self, kernel: &dyn Kernel, unit: &str, broken: &Broken) {
         for text in &broken.texts {
             self.add(kernel, unit, (&broken.name, broken.pid), text.clone());
         }
     }
 
-    /// Puts what a process prints into the journal, line by line.
+    /// Copies a process's output to the journal, line by line.
     async fn listen(
         &self,
         kernel: &Rc<dyn Kernel>,

@@ -48,7 +48,7 @@ pub(super) async fn cd(shell: &mut Shell, call: Call, io: &Io) -> Run {
     Ok(0)
 }
 
-/// Where `cd` leads to, and whether `CDPATH` says so.
+/// The directory that `cd` changes to, and whether it was found through `CDPATH`.
 fn searched(shell: &Shell, old: &ByteString, target: &str) -> (ByteString, bool) {
     let is_plain = !target.starts_with(['/', '.']);
     for folder in shell.var("CDPATH").filter(|_| is_plain).unwrap_or_default().split(':') {

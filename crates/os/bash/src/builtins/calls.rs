@@ -1,6 +1,6 @@
-//! What runs or finds commands: `eval`, `source`, `command`, `builtin`, `type`, `hash`.
+//! Builtins that run or look up commands: `eval`, `source`, `command`, `builtin`, `type`, `hash`.
 //!
-//! Left out: the text of a function, which `type` and `declare -f` would show.
+//! Left out: printing function bodies in `type` and `declare -f`.
 
 use posix::{DEPTH_MAX, Io, carry, path, uncarry};
 
@@ -11,7 +11,7 @@ use crate::lang::ast::List;
 use crate::lang::{Parser, SyntaxError};
 use crate::shell::{Flow, Run, Shell};
 
-/// What `type` calls keywords.
+/// The reserved words, as `type` reports them.
 const KEYWORDS: [&str; 22] = [
     "!", "[[", "]]", "case", "coproc", "do", "done", "elif", "else", "esac", "fi", "for",
     "function", "if", "in", "select", "then", "time", "until", "while", "{", "}",
@@ -25,13 +25,12 @@ pub(super) async fn eval(shell: &mut Shell, call: Call, io: &Io) -> Run {
 }
 
 impl Shell {
-    /// Reads and runs a text line by line in this shell, as a part of what runs. An error abandons that,
-    /// too.
+    /// Runs a text line by line as part of the current command. An error aborts that command too.
     pub async fn run_text(&mut self, text: &str, io: &Io) -> Run {
         self.run_lines(text, io, false).await
     }
 
-    /// The same for a text that stands for itself: an error abandons its line only.
+    /// Runs a standalone script, in which an error aborts only the current line.
     pub async fn run_script(&mut self, text: &str, io: &Io) -> Run {
         self.run_lines(text, io, true).await
     }
@@ -60,7 +59,7 @@ impl Shell {
         }
     }
 
-    /// Says what is wrong with a text; the status that it leaves.
+    /// Reports a syntax error and returns its exit status.
     pub async fn wrong(&self, error: &SyntaxError, io: &Io) -> i32 {
         self.complain(io, &error.text).await;
         2
@@ -145,7 +144,7 @@ pub(super) async fn command(shell: &mut Shell, call: Call, io: &Io) -> Run {
     }
 }
 
-/// What a name can mean, the first that counts first.
+/// The kinds of command that a name can resolve to, in order of precedence.
 enum Meaning {
     Alias(String),
     Keyword,
@@ -155,7 +154,7 @@ enum Meaning {
 }
 
 impl Shell {
-    /// Where the program of a name is.
+    /// Looks up a program in `PATH`.
     fn program(&self, name: &str) -> Option<String> {
         let path = self.value("PATH").unwrap_or_default();
         self.kernel.programs().locate(&*self.kernel, &path, name)
@@ -229,7 +228,7 @@ async fn described(shell: &mut Shell, call: &Call, io: &Io) -> Run {
     Ok(status)
 }
 
-/// There is no table of places: each is looked for when it is needed.
+/// There is no hash table: commands are looked up on every use.
 pub(super) async fn hash(shell: &mut Shell, call: Call, io: &Io) -> Run {
     if call.words.is_empty() && !call.has('r') {
         say(io, "hash: hash table empty\n").await?;

@@ -1,4 +1,4 @@
-//! `pushd`, `popd` and `dirs`: directories to come back to. Left out: `+N`, `-N` and `-n`.
+//! The directory stack: `pushd`, `popd` and `dirs`. Left out: `+N`, `-N` and `-n`.
 
 use posix::{Io, carry, path, uncarry};
 
@@ -6,7 +6,7 @@ use super::basic::enter;
 use super::{Call, say};
 use crate::shell::{Run, Shell};
 
-/// Says that an option or a place cannot be had; None if there is none.
+/// Reports an unsupported option or stack position. Returns `None` if there is none.
 async fn refused(shell: &Shell, call: &Call, known: &str, io: &Io) -> Option<Run> {
     let is_option = |word: &&String| word.len() > 1 && word.starts_with(['-', '+']);
     let is_known =

@@ -170,7 +170,7 @@ fn format_once(format: &str, args: &mut &[String], bytes: &mut Vec<u8>, now_us: 
     done
 }
 
-/// A number as printf reads it: the error holds what could be read.
+/// Parses a number as printf does. The error holds the value of the valid prefix.
 fn integer(text: &str) -> Result<i64, i64> {
     let text = text.trim_start();
     if let Some(c) = text.strip_prefix(['\'', '"']) {

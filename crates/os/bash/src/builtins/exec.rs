@@ -1,8 +1,8 @@
-//! `exec`: redirections that last, or a program in the place of the shell.
+//! `exec`: permanent redirections, or replacing the shell with a program.
 //!
-//! What differs at the prompt: the prompt itself goes on reading the keyboard after `exec < file`,
-//! where bash would take its commands from there and end with the file; and after `exec PROGRAM` the
-//! shell is there again, as after `exit`.
+//! Two things differ from bash at the prompt. After `exec < file` the prompt keeps reading the
+//! keyboard, whereas bash would run the file and exit. After `exec PROGRAM` the prompt returns, as
+//! it does after `exit`.
 
 use posix::{DENIED, Group, IS_DIRECTORY, Io, NotStarted, path};
 
@@ -33,7 +33,7 @@ pub(super) async fn exec(shell: &mut Shell, call: Call, io: &Io) -> Run {
     Err(run.map_or_else(|flow| flow, Flow::Exit))
 }
 
-/// Says why a program does not start; the status for it.
+/// Reports why a program cannot start and returns the exit status.
 async fn complain(shell: &Shell, name: &str, why: NotStarted, io: &Io) -> i32 {
     match why {
         NotStarted::NotInPath => {

@@ -16,7 +16,7 @@ pub(super) async fn getopts(shell: &mut Shell, call: Call, io: &Io) -> Run {
     }
     let words = if given.is_empty() { shell.positional.clone() } else { given.to_vec() };
     let number = shell.var("OPTIND").and_then(|text| text.parse().ok()).unwrap_or(1usize).max(1);
-    // Somebody who sets OPTIND begins anew.
+    // Assigning to OPTIND resets the position within the word.
     let (left, inside) = shell.getopts;
     let inside = if left == number { inside } else { 0 };
     let (is_silent, known) =

@@ -32,7 +32,7 @@ fn forget(shell: &mut Shell, job: &Job, end: End) {
     shell.ended.insert(job.pid, end);
 }
 
-/// Waits for a job, unless a signal comes that the shell has a trap for: its number.
+/// Waits for a job. If a trapped signal arrives first, returns its number as the error.
 async fn job_or_trap(shell: &Shell, job: impl Future<Output = End>) -> Result<End, i32> {
     let (mut job, mut signal) = (pin!(job), pin!(shell.proc.until_trapped()));
     std::future::poll_fn(|cx| {
@@ -107,7 +107,8 @@ async fn wait_next(shell: &mut Shell) -> (Option<u32>, i32) {
     (Some(jobs[at].pid), end.status())
 }
 
-/// The job that `fg`, `bg` and `disown` mean; the error is said already.
+/// The job that `fg`, `bg` or `disown` refers to. On failure, reports the error and returns the
+/// status.
 async fn meant(shell: &Shell, call: &Call, io: &Io) -> Result<Rc<Job>, i32> {
     let is_prompt = shell.proc.group == Group::Console && shell.kernel.is_terminal();
     if call.name != "disown" && !is_prompt {
@@ -148,7 +149,7 @@ pub(super) async fn bg(shell: &mut Shell, call: Call, io: &Io) -> Run {
     Ok(0)
 }
 
-/// Takes jobs off the list. There is no SIGHUP at a shell's end that `-h` could keep from them.
+/// Removes jobs from the list. `-h` does nothing, because the shell sends no SIGHUP when it exits.
 pub(super) async fn disown(shell: &mut Shell, call: Call, io: &Io) -> Run {
     if call.has('h') {
         return Ok(0);
@@ -292,7 +293,7 @@ async fn list_signals(shell: &Shell, words: &[String], io: &Io) -> Run {
     for word in words {
         let number = signal_number(word).or(word.parse().ok());
         let found = SIGNALS.iter().find(|(_, known)| {
-            // A status of 128 and more is a signal's, too.
+            // Also accept an exit status of 128 plus the signal number.
             number.is_some_and(|number| number == *known || number == 128 + *known)
         });
         match found {
@@ -308,7 +309,7 @@ async fn list_signals(shell: &Shell, words: &[String], io: &Io) -> Run {
     Ok(status)
 }
 
-/// Sends a signal to what a word names; the message if it names nothing.
+/// Signals a job, group or process. Returns an error message if it does not exist.
 fn send(shell: &Shell, word: &str, number: i32) -> Option<String> {
     let table = shell.kernel.processes();
     let (sent, pid) = if word.starts_with('%') {

@@ -1,4 +1,4 @@
-//! `umask`, `ulimit` and `times`: what a kernel keeps of a process. Nothing can be changed here.
+//! `umask`, `ulimit` and `times`. They report fixed values, which cannot be changed.
 
 use posix::Io;
 
@@ -60,7 +60,7 @@ pub(super) async fn ulimit(shell: &mut Shell, call: Call, io: &Io) -> Run {
     Ok(0)
 }
 
-/// Programs take no processor's time.
+/// Programs use no CPU time.
 pub(super) async fn times(_shell: &mut Shell, _call: Call, io: &Io) -> Run {
     out(io, b"0m0.000s 0m0.000s\n0m0.000s 0m0.000s\n").await?;
     Ok(0)

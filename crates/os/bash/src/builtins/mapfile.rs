@@ -32,7 +32,7 @@ pub(super) async fn mapfile(shell: &mut Shell, call: Call, io: &Io) -> Run {
     let (mut lines, mut line) = (Vec::new(), Vec::new());
     let wanted = if most == 0 { usize::MAX } else { most.saturating_add(skip) };
     while lines.len() < wanted {
-        // Byte by byte, since what follows belongs to the next reader.
+        // Read byte by byte, so that later input is left for the next reader.
         let Some(byte) = file.read(1).await.first().copied() else {
             if !line.is_empty() {
                 lines.push(std::mem::take(&mut line));

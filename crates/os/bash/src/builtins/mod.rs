@@ -1,7 +1,8 @@
-//! Commands that the shell runs itself, since they touch its own state.
+//! Commands that the shell runs itself because they access its state.
 //!
-//! Each stands in one table with the options that the real one has; they are read here and nowhere else, so
-//! that none is passed over. A builtin without a table says why it reads its words itself.
+//! One table lists every builtin with the options it has in bash. Options are parsed only here, so
+//! none is silently ignored. Builtins that parse their own arguments have a comment that explains
+//! why.
 
 mod basic;
 mod calls;
@@ -28,12 +29,12 @@ use crate::shell::{Flow, Run, Shell};
 
 pub(crate) type Running<'a> = Pin<Box<dyn Future<Output = Run> + 'a>>;
 
-/// What a builtin is given.
+/// The arguments of a builtin.
 pub(crate) struct Call {
-    /// Under which it was called.
+    /// The name that it was invoked with.
     pub(crate) name: String,
     pub(crate) given: Given,
-    /// Its operands; all its words where it has no table.
+    /// The operands, or all arguments if the builtin has no option table.
     pub(crate) words: Vec<String>,
 }
 
@@ -49,11 +50,11 @@ impl Call {
 
 pub(crate) struct Builtin {
     pub(crate) name: &'static str,
-    /// What follows the name in its usage.
+    /// The usage text after the name.
     usage: &'static str,
-    /// None where the words have rules of their own.
+    /// `None` if the builtin parses its own arguments.
     pub(crate) options: Option<Options>,
-    /// None where it is not in this lab.
+    /// `None` if the builtin is not supported.
     run: Option<for<'a> fn(&'a mut Shell, Call, &'a Io) -> Running<'a>>,
 }
 
@@ -62,8 +63,8 @@ pub fn is_builtin(name: &str) -> bool {
     find(name).is_some()
 }
 
-/// What a builtin has of an option such as `-x`: nothing, if it has not that option. None for what reads
-/// its words by rules of its own, without a table.
+/// How a builtin handles an option such as `-x`. `Some(None)` means that it has no such option;
+/// `None` that it has no option table.
 pub fn option_of_builtin(name: &str, option: &str) -> Option<Option<posix::Effect>> {
     match find(name)? {
         Builtin { run: None, .. } => Some(Some(posix::Effect::Absent)),
@@ -135,7 +136,7 @@ pub(crate) const BUILTINS: &[Builtin] = &[
     builtin!("alias", "[-p] [name[=value] ... ]", some(&[flag('p', "")]), recall::alias),
     builtin!("bg", "[job_spec ...]", NONE, jobs::bg),
     absent("bind"),
-    // Their one operand is a number, which may have a sign.
+    // The only operand is a number, which may have a sign.
     builtin!("break", "[n]", None, basic::leave_loop),
     builtin!("builtin", "[shell-builtin [arg ...]]", NONE, calls::builtin),
     absent("caller"),
@@ -166,7 +167,7 @@ pub(crate) const BUILTINS: &[Builtin] = &[
         Some(DECLARE),
         vars::declare
     ),
-    // `+1` and `-1` are places.
+    // `+1` and `-1` are stack positions.
     builtin!("dirs", "[-clpv] [+N] [-N]", None, dirs::dirs),
     builtin!(
         "disown",
@@ -174,7 +175,7 @@ pub(crate) const BUILTINS: &[Builtin] = &[
         some(&[flag('a', ""), flag('h', ""), flag('r', "")]),
         jobs::disown
     ),
-    // What is no option that it knows is text.
+    // Unknown options are printed as text.
     builtin!("echo", "[-neE] [arg ...]", None, echo::echo),
     absent("enable"),
     builtin!("eval", "[arg ...]", NONE, calls::eval),
@@ -246,13 +247,13 @@ pub(crate) const BUILTINS: &[Builtin] = &[
             Options::new(&[
                 value('a', ""),
                 value('d', ""),
-                // A terminal's lines are edited anyway.
+                // Terminal input always has line editing.
                 flag('e', "").idle(),
                 value('n', ""),
                 value('N', ""),
                 value('p', ""),
                 flag('r', ""),
-                // What is typed is not shown by the shell.
+                // The shell does not echo input.
                 flag('s', "").idle(),
                 value('t', ""),
                 value('u', ""),
@@ -275,7 +276,7 @@ pub(crate) const BUILTINS: &[Builtin] = &[
         vars::readonly
     ),
     builtin!("return", "[n]", None, basic::leave),
-    // Letters may stand behind a `+`, and `-o` takes a name or none.
+    // Options may start with `+`, and the argument of `-o` is optional.
     builtin!(
         "set",
         "[-abefhkmnptuvxBCEHPT] [-o option-name] [--] [-] [arg ...]",
@@ -312,7 +313,7 @@ pub(crate) const BUILTINS: &[Builtin] = &[
         Some(DECLARE),
         vars::declare
     ),
-    // A letter says which limit is meant; each may have a number.
+    // Each letter selects a limit and may be followed by a number.
     builtin!("ulimit", "[-SHabcdefiklmnpqrstuvxPRT] [limit]", None, limits::ulimit),
     builtin!("umask", "[-p] [-S] [mode]", some(&[flag('p', ""), flag('S', "")]), limits::umask),
     builtin!("unalias", "[-a] name [name ...]", some(&[flag('a', "")]), recall::unalias),
@@ -378,7 +379,7 @@ async fn usage(builtin: &Builtin, io: &Io) -> Run {
     Ok(2)
 }
 
-/// The same for a builtin that finds it out itself.
+/// Prints the usage of a builtin that detected the misuse itself.
 pub(crate) async fn misused(name: &str, io: &Io) -> Run {
     match find(name) {
         Some(builtin) => usage(builtin, io).await,
@@ -394,7 +395,7 @@ pub(crate) async fn out(io: &Io, bytes: &[u8]) -> Result<(), Flow> {
     }
 }
 
-/// The same for a text of the shell.
+/// Like [`out`], for a shell string.
 pub(crate) async fn say(io: &Io, text: &str) -> Result<(), Flow> {
     out(io, &uncarry(text)).await
 }

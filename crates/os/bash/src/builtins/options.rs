@@ -12,7 +12,7 @@ const fn on_or_off(is_on: bool) -> &'static str {
     if is_on { "on" } else { "off" }
 }
 
-/// Turns an option; the error is bash's text, or that it cannot be had.
+/// Turns an option on or off. Fails if it is unknown or unsupported.
 fn turn(
     shell: &mut Shell,
     found: Option<(Switch, &Row)>,
@@ -27,7 +27,7 @@ fn turn(
     Ok(())
 }
 
-/// All variables as they can be set again.
+/// Prints all variables as assignments that the shell can read back.
 pub(super) async fn show_variables(shell: &Shell, io: &Io) -> Run {
     let mut text = String::new();
     for (name, variable) in &shell.vars {

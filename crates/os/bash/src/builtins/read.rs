@@ -11,10 +11,10 @@ use crate::lang::is_name;
 use crate::shell::{Run, Shell};
 use crate::variables::Item;
 
-/// What the options say.
+/// The parsed options of `read`.
 struct Wish {
     raw: bool,
-    /// The line ends here.
+    /// The line delimiter.
     end: u8,
     count: Option<usize>,
     /// `-N`: the end of a line counts as any other character.
@@ -22,7 +22,7 @@ struct Wish {
     limit_us: Option<u64>,
 }
 
-/// The error is bash's, without the name.
+/// Parses the options. The error is bash's message without the `read:` prefix.
 fn wish(call: &Call) -> Result<Wish, String> {
     let count = call.value('N').or(call.value('n'));
     let count = match count {
@@ -48,7 +48,7 @@ impl Wish {
             if self.count.is_some_and(|count| length() >= count) {
                 return true;
             }
-            // Byte by byte, since what follows the line belongs to the next reader.
+            // Read byte by byte, so that input after the line is left for the next reader.
             let byte = stdin.read(1).await;
             let Some(byte) = byte.first().copied() else { return false };
             let escaped = !self.raw && byte == b'\n' && line.borrow().last() == Some(&b'\\');
@@ -63,7 +63,7 @@ impl Wish {
     }
 }
 
-/// Status of a `read` whose time is up: 128 and SIGALRM.
+/// Exit status on timeout: 128 + SIGALRM.
 const TIMED_OUT: i32 = 142;
 
 pub(super) async fn read(shell: &mut Shell, call: Call, io: &Io) -> Run {
@@ -160,7 +160,7 @@ fn unquoted(line: &str, raw: bool) -> Vec<(char, bool)> {
     out
 }
 
-/// The words of a line, at most so many: the last one gets all that is left.
+/// Splits a line into at most `most` fields. The last one takes the rest of the line.
 fn fields(line: &[(char, bool)], ifs: &str, most: usize) -> Vec<String> {
     let is_separator = |at: &(char, bool)| !at.1 && ifs.contains(at.0);
     let is_blank = |at: &(char, bool)| is_separator(at) && at.0.is_whitespace();
@@ -172,7 +172,7 @@ fn fields(line: &[(char, bool)], ifs: &str, most: usize) -> Vec<String> {
         if words.len() + 1 == most {
             let blanks = line[at..].iter().rev().take_while(|at| is_blank(at)).count();
             let rest = &line[at..line.len() - blanks];
-            // One word and its separator are that word alone.
+            // If only one word and its separator remain, drop the separator.
             let after = skip(end);
             let hard = line.get(after).is_some_and(is_separator);
             let lone = skip(after + usize::from(hard)) == line.len();

@@ -65,7 +65,7 @@ impl Shell {
     pub(crate) async fn conditional(&mut self, test: &Test, io: &Io) -> Run {
         match self.holds(test, io).await? {
             Ok(truth) => Ok(i32::from(!truth)),
-            // An expression that cannot be read has no message of its own.
+            // An invalid regular expression fails without a message.
             Err(error) if error.is_empty() => Ok(2),
             Err(error) => {
                 self.complain(io, format!("[[: {error}")).await;
@@ -74,7 +74,7 @@ impl Shell {
         }
     }
 
-    /// Keeps what an expression and its groups have found; true if anything was.
+    /// Stores a match and its groups in `BASH_REMATCH`. Returns whether there was a match.
     fn matched(&mut self, found: Vec<String>) -> bool {
         let is_found = !found.is_empty();
         let list = found.into_iter().enumerate().map(|(at, text)| (at as i64, text));
@@ -82,7 +82,8 @@ impl Shell {
         is_found
     }
 
-    /// A number of `[[ a -eq b ]]`; one that cannot be made out is said, and nothing holds of it.
+    /// Evaluates an operand of `[[ a -eq b ]]`. An invalid one is reported and yields `None`, which
+    /// makes the test false.
     async fn operand(&mut self, text: &str, io: &Io) -> Result<Option<i64>, Flow> {
         match self.evaluate_for(Some("[["), text, io).await {
             Err(Flow::Abort(_)) => Ok(None),

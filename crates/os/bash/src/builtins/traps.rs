@@ -34,7 +34,7 @@ pub(super) async fn trap(shell: &mut Shell, call: Call, io: &Io) -> Run {
     let is_number =
         call.words[0].bytes().all(|byte| byte.is_ascii_digit()) && !call.words[0].is_empty();
     let (text, events) = match call.words.as_slice() {
-        // `trap INT` and `trap 2 15` give defaults back.
+        // `trap INT` and `trap 2 15` restore the defaults.
         [only] if event(only).is_some() => (None, &call.words[..]),
         [_] => return misused("trap", io).await,
         _ if is_number => (None, &call.words[..]),

@@ -1,4 +1,4 @@
-//! `declare` and its like, `export`, `readonly`, `unset`, `shift`.
+//! `declare` and its variants, `export`, `readonly`, `unset`, `shift`.
 
 use std::collections::BTreeMap;
 
@@ -41,7 +41,7 @@ fn list_of(shell: &mut Shell, call: &Call, at: usize) -> Option<Vec<Item>> {
 }
 
 impl Shell {
-    /// Assigns what an operand says.
+    /// Performs the operand's assignment, if it has one.
     fn assign_operand(
         &mut self,
         operand: &Operand<'_>,
@@ -56,7 +56,7 @@ impl Shell {
         }
     }
 
-    /// All variables that a test holds for, as `declare -p` and its like show them.
+    /// Prints the variables that match a predicate, in the format of `declare -p`.
     async fn show_all(&self, io: &Io, holds: impl Fn(&Variable) -> bool) -> Run {
         let shown = self.vars.iter().filter(|(_, variable)| holds(variable));
         let text: String =
@@ -80,7 +80,7 @@ pub(super) async fn readonly(shell: &mut Shell, call: Call, io: &Io) -> Run {
     marked(shell, &call, io, |variable, _| variable.readonly = true).await
 }
 
-/// `export` and `readonly`: an assignment and a mark.
+/// `export` and `readonly`: assigns, then sets an attribute.
 async fn marked(
     shell: &mut Shell,
     call: &Call,
@@ -208,7 +208,8 @@ fn declared(
     Ok(())
 }
 
-/// `declare -F` and `-f`. A function's text is not kept in the form in which the real shell shows it.
+/// `declare -F` and `-f`. Function bodies cannot be printed, since they are not kept in bash's
+/// format.
 async fn functions(shell: &mut Shell, call: &Call, io: &Io) -> Run {
     if call.words.is_empty() && call.has('F') {
         let text: String =

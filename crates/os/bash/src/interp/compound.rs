@@ -156,7 +156,7 @@ impl Shell {
         }
     }
 
-    /// One round of a loop: its status, or None when it is left.
+    /// Runs one iteration. Returns its status, or `None` on `break`.
     async fn round(&mut self, body: &List, io: &Io) -> Result<Option<i32>, Flow> {
         self.loops += 1;
         let run = self.list(body, io).await;
@@ -185,7 +185,8 @@ impl Shell {
     }
 }
 
-/// None when a loop is left; the flow with one level less otherwise.
+/// Handles `break` and `continue`: `None` leaves this loop, and higher counts propagate with one
+/// level less.
 fn loop_flow(run: Run) -> Result<Option<i32>, Flow> {
     match run {
         Ok(status) => Ok(Some(status)),

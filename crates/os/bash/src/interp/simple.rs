@@ -1,15 +1,16 @@
-//! Simple commands: their words and assignments, and what runs them: a function, a builtin or a program.
+//! Simple commands: expands words and assignments, then runs a function, builtin or program.
 
 use super::*;
 
-/// What an assignment gives.
+/// The expanded value of an assignment.
 enum Given {
     Text(String),
     List(Vec<ListItem>),
 }
 
 impl Shell {
-    /// The words of a command. Lists that `declare` and its like are given wait in `lists`.
+    /// Expands a command's words. Array operands of `declare` and its variants are stored in
+    /// `lists`.
     async fn arguments(&mut self, words: &[Word], io: &Io) -> Result<Vec<String>, Flow> {
         if !words.iter().any(|word| matches!(word.as_slice(), [Part::Assign(_)])) {
             return self.fields(words, io).await;
@@ -86,8 +87,8 @@ impl Shell {
         run
     }
 
-    /// Expands a command: its words, and what is assigned for it alone. Without words the assignments
-    /// are done.
+    /// Expands a command's words and its `VAR=x` prefixes. If there are no words, performs the
+    /// assignments.
     async fn prepared<'a>(
         &mut self,
         assigns: &'a [Assign],
@@ -106,7 +107,7 @@ impl Shell {
                 None => None,
             };
             if matches!(assign.value, Assigned::List(_)) {
-                // It is an array already while its values are made.
+                // The variable is already an array while its values are expanded.
                 self.vars.entry(assign.name.clone()).or_insert_with(Variable::empty_list);
             }
             let given = self.given(&assign.value, io).await?;
@@ -139,7 +140,7 @@ impl Shell {
         if traces && !args.is_empty() {
             let words: Vec<String> = args.iter().map(|word| quote::word_or_empty(word)).collect();
             self.trace(&words.join(" "), io).await;
-            // These two assign as a command of its own would.
+            // bash traces the assignments of these two as separate commands.
             if ["export", "readonly"].contains(&args[0].as_str()) {
                 for (name, value) in args[1..].iter().filter_map(|word| word.split_once('=')) {
                     self.trace(&format!("{name}={}", quote::word(value)), io).await;
@@ -149,7 +150,7 @@ impl Shell {
         Ok((args, values))
     }
 
-    /// `VAR=x cmd`: the variables are the command's own.
+    /// `VAR=x cmd`: sets the variables for this command only.
     async fn with_assigns(
         &mut self,
         values: Vec<(&Assign, String)>,
@@ -190,7 +191,7 @@ impl Shell {
         Box::pin(self.run_other(args, io)).await
     }
 
-    /// The same without functions.
+    /// Runs a builtin or a program, bypassing functions.
     pub(crate) async fn run_other(&mut self, args: Vec<String>, io: &Io) -> Run {
         if let Some(builtin) = builtins::find(&args[0]) {
             let words: Vec<_> = args[1..].iter().map(|word| posix::uncarry(word).into()).collect();

@@ -1,12 +1,12 @@
-//! The tree that the parser makes and the interpreter walks. Parts are shared by reference count,
-//! since pipeline elements and background jobs run as tasks of their own.
+//! The syntax tree. Nodes are reference-counted because pipeline elements and background jobs run
+//! as separate tasks.
 
 use std::rc::Rc;
 
 /// Commands one after the other.
 pub type List = Vec<Item>;
 
-/// An and-or list and what ends it: `;` or `&`.
+/// An and-or list and its terminator, `;` or `&`.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Item {
     pub and_or: Rc<AndOr>,
@@ -20,7 +20,7 @@ pub struct AndOr {
     pub rest: Vec<(Connector, Pipeline)>,
     /// The text as typed, for `jobs`.
     pub text: String,
-    /// Its line in the text that it stands in, from 1.
+    /// The line number in the source, from 1.
     pub line: u32,
 }
 
@@ -49,7 +49,7 @@ pub struct Command {
 pub enum Kind {
     Simple {
         assigns: Vec<Assign>,
-        /// The operands of `declare` and its like may be a [`Part::Assign`].
+        /// The operands of `declare` and its variants may be a [`Part::Assign`].
         words: Vec<Word>,
     },
     Subshell(Rc<List>),
@@ -99,7 +99,7 @@ pub struct Arm {
     pub then: Then,
 }
 
-/// What follows an arm that was taken.
+/// The terminator of a `case` arm, which decides where execution continues.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Then {
     /// `;;`
@@ -135,7 +135,7 @@ pub struct Element {
     pub value: Word,
 }
 
-/// What stands in `[[ ]]`.
+/// The expression in `[[ ]]`.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Test {
     Not(Box<Test>),
@@ -198,7 +198,7 @@ pub enum Part {
     },
     /// A `${...}` that cannot be read.
     Bad(String),
-    /// An operand of `declare` and its like; it is the only part of its word.
+    /// An operand of `declare` or a variant. It is the only part of its word.
     Assign(Box<Assign>),
 }
 
@@ -219,7 +219,7 @@ pub struct Param {
     pub op: ParamOp,
 }
 
-/// What stands in the brackets behind a name.
+/// An array subscript.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Index {
     /// `[@]`
@@ -259,11 +259,11 @@ pub enum ParamOp {
         all: bool,
         pattern: Word,
     },
-    /// `@Q` and its like.
+    /// `@Q` and the other transformations.
     Transform(char),
     /// `${!name[@]}`: the indices.
     Keys,
-    /// `${!name*}`: variables whose names begin so.
+    /// `${!name*}`: the names of variables with this prefix.
     Names,
 }
 

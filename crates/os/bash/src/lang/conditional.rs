@@ -3,10 +3,10 @@
 use super::ast::*;
 use super::parser::{Parse, Parser, SyntaxError, end_of_file, unexpected};
 
-/// Operators between two words that are words themselves.
+/// Binary operators that are tokenised as ordinary words.
 const BINARY: [&str; 12] =
     ["=", "==", "!=", "=~", "-eq", "-ne", "-lt", "-le", "-gt", "-ge", "-nt", "-ot"];
-/// The letters of tests of one word.
+/// The letters of the unary operators.
 const UNARY: &str = "abcdefghknprstuvwxzLNOGS";
 
 impl Parser {

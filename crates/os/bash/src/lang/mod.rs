@@ -1,6 +1,6 @@
-//! The console's language: a subset of bash 5.2, from text to a tree.
+//! The parser for the console's language, a subset of bash 5.2.
 //!
-//! Left out, and said so: `select`, `coproc` and the patterns of `extglob`.
+//! `select`, `coproc` and `extglob` patterns are reported as unsupported.
 
 pub mod ast;
 mod conditional;

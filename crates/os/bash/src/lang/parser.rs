@@ -1,7 +1,8 @@
-//! Recursive descent over characters: the grammar of lists, pipelines and compound commands.
+//! A recursive descent parser for lists, pipelines and compound commands, working directly on
+//! characters.
 //!
-//! Errors carry bash's own words. Where a text is unfinished they also say what it waits for: a
-//! terminal asks for more lines then, and elsewhere it is bash's "unexpected end of file".
+//! Errors use bash's messages. For incomplete input they also record the missing token: a terminal
+//! then prompts for more lines, and a script gets bash's "unexpected end of file".
 
 mod compound;
 mod simple;
@@ -11,12 +12,12 @@ use std::rc::Rc;
 
 use super::ast::*;
 
-/// What is wrong with the text. Its status is 2.
+/// A syntax error. Its exit status is 2.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SyntaxError {
-    /// bash's words without `bash: `.
+    /// bash's message without the `bash: ` prefix.
     pub text: String,
-    /// More text could make it right.
+    /// Set if more input could complete the text.
     pub(super) wanted: Option<Wanted>,
 }
 
@@ -25,13 +26,13 @@ impl SyntaxError {
         SyntaxError { text: text.into(), wanted: None }
     }
 
-    /// The same of a text within the text, to which no further line can add.
+    /// Marks an error as coming from nested text, which further lines cannot complete.
     pub(super) fn inner(self) -> SyntaxError {
         SyntaxError { wanted: None, ..self }
     }
 }
 
-/// What an unfinished text cannot be finished without.
+/// The input needed to complete an unfinished text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Wanted {
     /// Any line may do.
@@ -42,7 +43,7 @@ pub enum Wanted {
     Line { text: String, strip_tabs: bool, from: u32 },
 }
 
-/// What a terminal's lines amount to.
+/// The result of parsing interactive input.
 pub enum Reading {
     Commands(List),
     Unfinished(Wanted),
@@ -62,7 +63,7 @@ const OPERATORS: [&str; 23] = [
     "<>", "&", "|", ";", "(", ")", "<", ">",
 ];
 
-/// Aliases that one text may use, for they can name each other.
+/// Maximum number of alias expansions in one text, since aliases can refer to each other.
 const ALIASES_MAX: u32 = 100;
 
 /// Parses a whole console line or block.
@@ -75,7 +76,7 @@ pub(crate) fn parse_with(text: &str, aliases: &Rc<Aliases>) -> Result<List, Synt
     Parser { aliases: Some(aliases.clone()), ..Parser::new(text, 0) }.whole()
 }
 
-/// Parses what was typed so far, whose last line ends with a newline.
+/// Parses the input typed so far. Its last line ends with a newline.
 pub(crate) fn read(text: &str, aliases: &Rc<Aliases>) -> Reading {
     let mut parser = Parser { aliases: Some(aliases.clone()), ..Parser::new(text, 0) };
     let parsed = parser.whole();
@@ -93,14 +94,14 @@ pub(crate) struct Parser {
     pub(super) text: Vec<char>,
     pub(super) at: usize,
     pub(super) depth: usize,
-    /// The text can be read, but a line should follow.
+    /// Set if the text parses but expects another line.
     pub(super) open: Option<Wanted>,
-    /// Lines that were cut out: where, and how many.
+    /// Position and line count of each here-document body removed from the text.
     pub(super) cuts: Vec<(usize, u32)>,
-    /// How many newlines stand before a place.
+    /// A position and the line count up to it.
     counted: (usize, u32),
     aliases: Option<Rc<Aliases>>,
-    /// Aliases whose text ends here: they do not name themselves.
+    /// Aliases being expanded, each with the end of its text. They are not expanded recursively.
     inside: Vec<(String, usize)>,
     expanded: u32,
 }
@@ -136,7 +137,7 @@ impl Parser {
         Parser::new(text, 0)
     }
 
-    /// The commands of the next line; None at the end. What has been read has its aliases replaced.
+    /// Parses the next line, expanding aliases in place. Returns `None` at the end.
     pub(crate) fn next_line(&mut self, aliases: Option<&Rc<Aliases>>) -> Parse<Option<List>> {
         self.aliases = aliases.cloned();
         self.skip_newlines();
@@ -306,7 +307,7 @@ impl Parser {
         Err(self.token().map_or_else(end_of_file, |token| unexpected(&token)))
     }
 
-    /// Commands up to something that cannot start one; the caller looks at what that is.
+    /// Parses commands up to a token that cannot start one. The caller checks that token.
     pub(super) fn list(&mut self) -> Parse<List> {
         let mut list = Vec::new();
         loop {
@@ -419,7 +420,7 @@ impl Parser {
         Err(unexpected(">"))
     }
 
-    /// Puts an alias's text where its name stands. A command begins here.
+    /// Expands aliases at the start of a command.
     fn alias(&mut self) {
         let Some(aliases) = self.aliases.clone() else { return };
         loop {

@@ -82,7 +82,7 @@ impl Parser {
             (text, true) => text,
             (text, false) => {
                 let from = from as u32;
-                // The first of several is the one that the next lines belong to.
+                // With several here-documents, the next lines belong to the first.
                 self.open.get_or_insert(Wanted::Line { text: end, strip_tabs, from });
                 text
             }
@@ -97,8 +97,8 @@ impl Parser {
         Ok(Redirect { fd, kind: RedirectKind::Text(body) })
     }
 
-    /// Removes the lines after this one up to `end` and returns them, and whether the end was there;
-    /// without it they are all.
+    /// Removes and returns the lines after this one up to the delimiter `end`, and whether it was
+    /// found. If not, takes all remaining lines.
     fn cut_heredoc(&mut self, end: &str, strip_tabs: bool) -> (String, bool) {
         let rest = &self.text[self.at..];
         let Some(newline) = rest.iter().position(|c| *c == '\n') else {

@@ -13,7 +13,7 @@ fn missing(quote: char) -> SyntaxError {
     SyntaxError { text, wanted: Some(Wanted::Char(quote)) }
 }
 
-/// What can begin the name of a parameter.
+/// Whether a character can start a parameter name.
 fn is_first(c: char) -> bool {
     c.is_ascii_alphanumeric() || "_@*#".contains(c)
 }
@@ -252,7 +252,7 @@ impl Parser {
         parts.map(Some).map_err(SyntaxError::inner)
     }
 
-    /// Where the `))` stands that closes the `((` here; None if this is a subshell in a
+    /// The position of the `))` that closes the `((` here; `None` if this is a subshell in a
     /// substitution.
     fn arithmetic_end(&self) -> Option<usize> {
         let mut depth = 0;
@@ -322,7 +322,7 @@ impl Parser {
         }
     }
 
-    /// What cannot be read up to its brace: an error of whoever runs it.
+    /// Skips an invalid `${...}` up to its closing brace. The error is reported at run time.
     fn bad_substitution(&mut self, start: usize) -> Parse<Part> {
         let end =
             self.text[self.at..].iter().position(|c| *c == '}').ok_or_else(|| missing('}'))?;
@@ -331,7 +331,7 @@ impl Parser {
         Ok(Part::Bad(format!("${{{text}")))
     }
 
-    /// `[...]` behind a name.
+    /// The `[...]` subscript after a name.
     fn index(&mut self) -> Parse<Index> {
         let Some(text) = self.brackets() else { return Err(missing(']')) };
         Ok(match text.as_str() {
@@ -366,7 +366,7 @@ impl Parser {
         None
     }
 
-    /// A text within the text as one word, blanks and all.
+    /// Parses nested text as one word, including its blanks.
     pub(super) fn inside(&self, text: &str) -> Parse<Word> {
         let mut parts = Word::new();
         let mut parser = Parser::new(text, self.depth);

@@ -121,7 +121,7 @@ impl Parser {
             return Ok(Kind::ForArith { head: split_head(head)?, body: self.do_group()? });
         }
         let name = self.raw_word();
-        // Whether it can be the name of a variable is looked at when it runs.
+        // The name is validated at run time.
         if name.is_empty() {
             return Err(self.token().map_or_else(end_of_file, |token| unexpected(&token)));
         }

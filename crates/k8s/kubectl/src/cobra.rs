@@ -1,5 +1,5 @@
-//! The tree of commands as spf13/cobra walks it: which words name a command, which are its flags' values, and what
-//! is said when none fits. Left out: completion, plugins, and help at length.
+//! Command lookup, after spf13/cobra: separates command names from flag values and reports unknown
+//! commands. Left out: completion, plugins and long help texts.
 
 use golang::cobra::{first_argument, suggestions};
 use golang::pflag::{FlagSet, Spec};
@@ -10,7 +10,7 @@ use crate::failure::Outcome;
 use crate::flags::{GLOBAL, Groups};
 use crate::generate::Generator;
 
-/// A command and those below it.
+/// A command and its subcommands.
 pub(crate) struct Command {
     pub(crate) name: &'static str,
     pub(crate) aliases: &'static [&'static str],
@@ -21,15 +21,15 @@ pub(crate) struct Command {
 
 pub(crate) type Program = for<'a> fn(&'a Context) -> LocalFuture<'a, Outcome>;
 
-/// What a command does.
+/// The implementation of a command.
 #[derive(Clone, Copy)]
 pub(crate) enum Run {
     Program(Program),
-    /// Nothing without one of the commands below it.
+    /// Requires a subcommand.
     Group,
-    /// Makes objects from flags.
+    /// Generates objects from flags.
     Generator(&'static Generator),
-    /// kubectl has it, the lab has not.
+    /// Exists in kubectl but is not implemented here.
     Absent,
 }
 
@@ -51,7 +51,7 @@ impl Command {
     }
 }
 
-/// A command that was found, and the words that are left for it.
+/// The matched command and its remaining arguments.
 pub(crate) struct Found<'c> {
     pub(crate) command: &'c Command,
     /// `kubectl create deployment`
@@ -60,7 +60,7 @@ pub(crate) struct Found<'c> {
     pub(crate) words: Vec<String>,
 }
 
-/// Follows the words as far as they name commands. The error is that of an unknown one.
+/// Descends the tree while the arguments name subcommands. Fails on an unknown command.
 pub(crate) fn find<'c>(root: &'c Command, words: &[String]) -> Result<Found<'c>, String> {
     let flags_of = |command: &Command| {
         let mut flags = FlagSet::default();
@@ -69,7 +69,7 @@ pub(crate) fn find<'c>(root: &'c Command, words: &[String]) -> Result<Found<'c>,
             Run::Generator(generator) => generator.flags,
             _ => &[],
         };
-        // What is declared first hides others of its name, as a command's flag hides that of its parents.
+        // The first declaration of a name wins, so a command's flag shadows those of its parents.
         for specs in std::iter::once(more).chain(own).chain([HELP]) {
             flags.declare(specs, false);
         }

@@ -1,4 +1,4 @@
-//! What a running command has at hand: its words and flags, the kubeconfig, the server.
+//! The context of a running command: its arguments and flags, the kubeconfig and the API client.
 
 use std::cell::OnceCell;
 
@@ -16,15 +16,15 @@ pub(crate) struct Context {
     /// `kubectl create deployment`
     pub(crate) path: String,
     pub(crate) flags: FlagSet,
-    /// Words that are no flags, those behind `--` not among them.
+    /// Positional arguments before `--`.
     pub(crate) words: Vec<String>,
-    /// Words behind `--`.
+    /// Arguments after `--`.
     pub(crate) dashed: Vec<String>,
     config: OnceCell<Config>,
     client: OnceCell<Client>,
 }
 
-/// Whether a change is one.
+/// The `--dry-run` mode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum DryRun {
     None,
@@ -33,7 +33,7 @@ pub(crate) enum DryRun {
 }
 
 impl DryRun {
-    /// What is printed behind `created`.
+    /// The suffix of a result such as `created`.
     pub(crate) fn suffix(self) -> &'static str {
         match self {
             DryRun::None => "",
@@ -59,12 +59,12 @@ impl Context {
         Ok(self.process.err(text).await?)
     }
 
-    /// A line of the log.
+    /// Writes a klog line to stderr.
     pub(crate) async fn log(&self, level: char, place: &str, text: &str) -> Outcome {
         self.err(klog::line(&self.process, level, place, text)).await
     }
 
-    /// A failure that tells where help is (`UsageErrorf`).
+    /// A usage error that points to the help (`UsageErrorf`).
     pub(crate) fn usage(&self, text: impl std::fmt::Display) -> Failure {
         Failure::Text(format!("{text}\nSee '{} -h' for help and examples", self.path))
     }
@@ -81,17 +81,17 @@ impl Context {
         Ok(self.config.get_or_init(|| config))
     }
 
-    /// The namespace, and whether a flag says it.
+    /// The namespace, and whether a flag set it explicitly.
     pub(crate) fn namespace(&self) -> Outcome<(String, bool)> {
         Chosen::new(self.config()?, &self.flags, &self.process).namespace()
     }
 
-    /// Where requests go.
+    /// The server of the selected context.
     pub(crate) fn server(&self) -> Outcome<Server> {
         Chosen::new(self.config()?, &self.flags, &self.process).server()
     }
 
-    /// The API server. Nothing has been asked of it yet.
+    /// The API client, created on first use without sending a request.
     pub(crate) async fn client(&self) -> Outcome<&Client> {
         if let Some(client) = self.client.get() {
             return Ok(client);
@@ -100,7 +100,7 @@ impl Context {
         Ok(self.client.get_or_init(|| client))
     }
 
-    /// How many warnings are too many: those of the server with `--warnings-as-errors`.
+    /// The number of server warnings that count as errors: zero without `--warnings-as-errors`.
     pub(crate) fn warnings(&self) -> usize {
         match self.client.get() {
             Some(client) if self.flags.bool("warnings-as-errors") => client.warnings(),
@@ -108,7 +108,7 @@ impl Context {
         }
     }
 
-    /// `--dry-run`, with its old forms.
+    /// Parses `--dry-run`, including its deprecated forms.
     pub(crate) async fn dry_run(&self) -> Outcome<DryRun> {
         let given = self.flags.text("dry-run");
         let place = "helpers.go:767";

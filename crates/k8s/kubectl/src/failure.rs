@@ -1,26 +1,26 @@
-//! Why a command fails, and how kubectl says so: `cmdutil.CheckErr` of `pkg/cmd/util/helpers.go`.
+//! Command errors and how kubectl prints them: `cmdutil.CheckErr` in `pkg/cmd/util/helpers.go`.
 
 use apimachinery::status::Status;
 use posix::Exit;
 
-/// What ends a command.
+/// An error that ends a command.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Failure {
-    /// The server's own no.
+    /// An error returned by the API server.
     Status(Status),
-    /// What stands behind `error: `.
+    /// The message after `error: `.
     Text(String),
-    /// Nobody answered a request: Go's `url.Error`.
+    /// A request that got no response: Go's `url.Error`.
     Unanswered { method: String, url: String, why: String },
-    /// A kubeconfig that cannot be used, and why.
+    /// The validation errors of an unusable kubeconfig.
     Configuration(Vec<String>),
-    /// Several things went wrong.
+    /// An aggregate of several errors.
     Many(Vec<Failure>),
-    /// Everything has been said; this is the status.
+    /// An exit status. Any message has already been printed.
     Silent(i32),
 }
 
-/// How commands end.
+/// The result of a command.
 pub(crate) type Outcome<T = ()> = Result<T, Failure>;
 
 impl From<Exit> for Failure {
@@ -44,7 +44,7 @@ impl From<&str> for Failure {
 const NO_CONTEXT: &str = "context was not found for specified context: ";
 
 impl Failure {
-    /// What kubectl has and this lab has not.
+    /// The error for a kubectl feature that is not implemented.
     pub(crate) fn not_here(what: impl std::fmt::Display) -> Failure {
         Failure::Text(format!("{what} is not in this lab"))
     }
@@ -65,7 +65,7 @@ impl Failure {
         }
     }
 
-    /// What is printed at the end, its last line ended, and the status.
+    /// The newline-terminated message to print, and the exit status.
     pub(crate) fn message(&self) -> (String, i32) {
         let text = match self {
             Failure::Silent(status) => return (String::new(), *status),
@@ -90,7 +90,8 @@ impl Failure {
         (text + end, 1)
     }
 
-    /// The text for people where there is one (`StandardErrorMessage`), else the error's own.
+    /// The user-friendly message (`StandardErrorMessage`) if there is one, otherwise the error's
+    /// text.
     pub(crate) fn known_text(&self) -> String {
         match self {
             Failure::Status(Status { reason, message, .. }) => match reason.as_str() {
@@ -114,7 +115,7 @@ impl Failure {
         }
     }
 
-    /// The same, told about a file: `error when creating "a.yaml": ...`.
+    /// Adds the source file to the message: `error when creating "a.yaml": ...`.
     pub(crate) fn about(self, doing: &str, source: &str) -> Failure {
         if source.is_empty() {
             return self;
@@ -130,13 +131,13 @@ impl Failure {
         }
     }
 
-    /// Whether the server said no for this reason.
+    /// Whether this is an API error with the given reason.
     pub(crate) fn is(&self, reason: &str) -> bool {
         matches!(self, Failure::Status(status) if status.reason == reason)
     }
 }
 
-/// All of them as one, or nothing.
+/// Combines failures into one error, or `Ok` if there are none.
 pub(crate) fn all(mut failures: Vec<Failure>) -> Outcome {
     match failures.len() {
         0 => Ok(()),
@@ -145,7 +146,7 @@ pub(crate) fn all(mut failures: Vec<Failure>) -> Outcome {
     }
 }
 
-/// Go's aggregate: one text as it is, several in brackets, none twice.
+/// Formats like Go's aggregate error: deduplicated, and in brackets if there are several.
 fn joined(texts: &[String]) -> String {
     let mut seen: Vec<&str> = Vec::new();
     for text in texts {
@@ -203,7 +204,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn failures_are_told_as_kubectl_tells_them() {
+    fn failure_messages_match_kubectl() {
         let mut invalid = Status::new(422, "Invalid", "long");
         let cause = |field: &str| json!({"field": field, "message": "Required value"});
         invalid.details = Some(json!({"kind": "Pod", "name": "p", "causes": [cause("a")]}));

@@ -1,10 +1,10 @@
-//! Files as Go's `os` shows them.
+//! File access with the error messages of Go's `os` package.
 
 use posix::{FsError, Kind, Process};
 
 use crate::generate::Disk;
 
-/// The C library's text as Go writes it: without a capital.
+/// The C library's error message with a lower-case first letter, as in Go.
 pub(crate) fn go_error(error: FsError) -> String {
     let mut letters = error.chars();
     match letters.next() {

@@ -1,4 +1,4 @@
-//! `--help`: what there is, by name. kubectl's own explanations are left out.
+//! `--help`: lists subcommands and flags by name. kubectl's descriptions are left out.
 
 use golang::pflag::{Flag, Kind};
 
@@ -6,7 +6,7 @@ use crate::cobra::{Found, Run};
 use crate::context::Context;
 use crate::failure::Outcome;
 
-/// What a command is for is told where the recordings tell it.
+/// The only description included, because recordings of the real kubectl contain it.
 const FIRST: &str = "kubectl controls the Kubernetes cluster manager.\n\n";
 
 pub(crate) fn text(found: &Found<'_>) -> String {
@@ -42,7 +42,7 @@ pub(crate) fn text(found: &Found<'_>) -> String {
     text + &format!("Usage:\n  {usage} [flags] [options]\n")
 }
 
-/// `kubectl options`: the flags of every command.
+/// `kubectl options`: lists the global flags.
 pub(crate) async fn options(context: &Context) -> Outcome {
     let all = context.flags.sorted().into_iter().filter(|flag| flag.inherited).map(line);
     let text = "The following options can be passed to any command:\n\n";

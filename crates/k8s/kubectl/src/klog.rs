@@ -1,8 +1,8 @@
-//! Lines of kubectl's own log.
+//! Formats kubectl's klog lines.
 
 use posix::Process;
 
-/// One line, its end included. `level` is `E`, `W` or `I`.
+/// One line, including the newline. `level` is `E`, `W` or `I`.
 pub(crate) fn line(process: &Process, level: char, place: &str, text: &str) -> String {
     golang::klog::line(process.kernel.wall_us(), process.proc.pid, level, place, text)
 }

@@ -1,13 +1,14 @@
-//! `kubectl` 1.37: flags, commands and printers, to the letter as far as they go; everything else answers
-//! `not in this lab`.
+//! `kubectl` 1.37. Implemented flags, commands and printers match the real output exactly.
+//! Everything else reports `not in this lab`.
 //!
-//! [`cobra`] finds the command that the words name in the tree of [`commands`], [`context`] is what it has at hand:
-//! flags, [`kubeconfig`], [`client`]. [`requested`] finds the objects that a command is about, be they in files
-//! ([`manifests`], [`kustomize`]) or on the server; [`deeds`] are the commands that change them in steps. [`generate`]
-//! makes objects from flags, [`output`] prints any object, [`describe`] tells about some. Errors and statuses are those
-//! of [`failure`]. Left out: plugins, completion, kuberc, and help beyond names of commands and flags.
+//! [`cobra`] looks up the command in the tree of [`commands`], and [`context`] gives it its flags,
+//! [`kubeconfig`] and [`client`]. [`requested`] resolves the target objects, in files
+//! ([`manifests`], [`kustomize`]) or on the server. [`deeds`] has the commands with kind-specific
+//! logic. [`generate`] builds objects from flags, [`output`] prints objects and [`describe`]
+//! describes them. [`failure`] defines errors and exit statuses. Left out: plugins, completion,
+//! kuberc, and help beyond the names of commands and flags.
 
-// An error is as large as an object of serde_json, which other crates of the same build decide.
+// An error contains a `serde_json` value, whose size depends on features that other crates enable.
 #![allow(clippy::result_large_err)]
 
 mod client;
@@ -40,12 +41,13 @@ use cobra::Run;
 use context::Context;
 use failure::{Failure, Outcome};
 
-/// The program of that name, if it is one of this crate's.
+/// Looks up a program of this crate by name.
 pub fn find(name: &str) -> Option<Program> {
     (name == "kubectl").then_some(|process| Box::pin(kubectl(process)))
 }
 
-/// What can follow these words, for completion; None where they are wrong.
+/// The subcommands and flags that can follow `words`, for completion. `None` if `words` are
+/// invalid.
 pub fn outline(words: &[String]) -> Option<Outline> {
     let root = commands::tree();
     let found = cobra::find(&root, words).ok()?;

@@ -1,5 +1,5 @@
-//! Objects in files: `-f` with files, folders and standard input, and the checks that kubectl makes before it sends
-//! anything. Left out: URLs.
+//! Reads manifests for `-f` from files, directories and standard input, with kubectl's client-side
+//! validation. Left out: URLs.
 
 use apimachinery::Value;
 use apimachinery::yaml::Documents;
@@ -23,7 +23,7 @@ pub(crate) fn are_given(context: &Context) -> bool {
     context.flags.changed("filename") || !context.flags.text("kustomize").is_empty()
 }
 
-/// Something else than a single file was given.
+/// Whether the input is anything other than a single file.
 pub(crate) fn is_stream(context: &Context) -> bool {
     let names = context.flags.slice("filename");
     names.len() != 1
@@ -31,7 +31,7 @@ pub(crate) fn is_stream(context: &Context) -> bool {
         || context.process.files().is_dir(&context.process.path(&names[0]))
 }
 
-/// `must specify one of -f and -k`, where there is no other way.
+/// Fails unless `-f` or `-k` is given.
 pub(crate) fn require(context: &Context) -> Outcome {
     match are_given(context) {
         true => Ok(()),
@@ -39,7 +39,7 @@ pub(crate) fn require(context: &Context) -> Outcome {
     }
 }
 
-/// All objects of all files, the items of lists one by one.
+/// The objects of all files, with lists flattened.
 pub(crate) async fn read(context: &Context, validates: bool) -> Outcome<Vec<Manifest>> {
     let names = context.flags.slice("filename");
     let kustomize = context.flags.text("kustomize");
@@ -112,7 +112,7 @@ fn flatten(source: &str, object: Value, manifests: &mut Vec<Manifest>) -> Outcom
     Ok(())
 }
 
-/// The files that a word names.
+/// Expands a `-f` argument to a list of files.
 fn expand(context: &Context, name: &str) -> Outcome<Vec<String>> {
     if name == "-" {
         return Ok(vec![name.into()]);
@@ -152,7 +152,7 @@ fn expand(context: &Context, name: &str) -> Outcome<Vec<String>> {
     Ok(found)
 }
 
-/// The server checks fields; kubectl only makes sure that it does.
+/// Field validation happens on the server. kubectl only checks that the server supports it.
 struct Validator {
     is_on: bool,
     is_asked: bool,

@@ -1,10 +1,10 @@
-//! Places in objects of any shape. Whoever writes to etcd past the API server, or a manifest by hand, may have put a
-//! number where a map belongs; indexing that for writing would end the program.
+//! Mutable access to paths in malformed objects. A direct write to etcd or a hand-written manifest
+//! can have a number where a map belongs, and indexing that mutably would panic.
 
 use apimachinery::Value;
 use serde_json::json;
 
-/// The value at a path. What stands in the way and has no fields makes way for something that has.
+/// The value at `path`. Non-objects along the path are replaced by empty objects.
 pub(crate) fn at<'v>(object: &'v mut Value, path: &[&str]) -> &'v mut Value {
     path.iter().fold(object, |place, name| {
         if !place.is_object() {
@@ -19,7 +19,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_has_no_fields_makes_way() {
+    fn non_objects_on_the_path_are_replaced() {
         for before in [json!({}), json!({"a": 3}), json!({"a": {"b": []}}), json!("a")] {
             let mut object = before;
             *at(&mut object, &["a", "b", "c"]) = json!(1);

@@ -1,5 +1,5 @@
-//! Amounts of processors, memory and storage, as they are added up: `apimachinery`'s, with the text that Go keeps of
-//! those that nobody has changed.
+//! Arithmetic on `apimachinery`'s resource quantities. As in Go, an unmodified quantity keeps its
+//! cached text.
 
 use std::fmt::{Display, Formatter, Result as Written};
 
@@ -7,11 +7,11 @@ use apimachinery::kinds::quantity;
 
 const NANOS: i128 = 1_000_000_000;
 
-/// Nothing, unless it says more.
+/// A resource quantity. The default is zero.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Quantity {
     amount: Option<quantity::Quantity>,
-    /// As it was written, or the shortest form of that.
+    /// The canonical text of the parsed quantity. `None` after arithmetic.
     text: Option<String>,
 }
 
@@ -25,7 +25,7 @@ impl Quantity {
         self.amount.map_or(0, |amount| amount.nanos)
     }
 
-    /// Nothing takes the units of what is added.
+    /// A zero quantity takes on the units of `other`.
     pub(crate) fn add(&mut self, other: &Quantity) {
         match &mut self.amount {
             Some(amount) if amount.nanos != 0 => {
@@ -36,7 +36,7 @@ impl Quantity {
         self.text = None;
     }
 
-    /// In the units of another one. What was written in other units is rounded up to whole ones.
+    /// Converts to the units of `other`, rounding up to a whole value if the units differ.
     pub(crate) fn like(&self, other: &Quantity) -> Quantity {
         let (Some(own), Some(mut amount)) = (self.amount, other.amount) else {
             return self.clone();

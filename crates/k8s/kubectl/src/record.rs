@@ -1,5 +1,5 @@
-//! `--record`: the command line as an annotation of what it changes, which `rollout history` shows
-//! (`genericclioptions/record_flags.go`).
+//! `--record`: stores the command line in the change-cause annotation, which `rollout history`
+//! shows (`genericclioptions/record_flags.go`).
 
 use apimachinery::Value;
 use golang::pflag::{Flag, FlagSet};
@@ -14,14 +14,14 @@ use crate::requested::Target;
 const CAUSE: &str = "kubernetes.io/change-cause";
 
 impl Context {
-    /// Notes the command in an object that is about to be written.
+    /// Records the command in an object that is about to be written.
     pub(crate) fn record(&self, object: &mut Value) {
         if self.flags.bool("record") {
             *at(object, &["metadata", "annotations", CAUSE]) = self.cause().into();
         }
     }
 
-    /// The same for an object that has been changed already.
+    /// Records the command with a separate patch, after the object has been changed.
     pub(crate) async fn record_after(&self, target: &Target) -> Outcome {
         if !self.flags.bool("record") {
             return Ok(());
@@ -37,7 +37,7 @@ impl Context {
     }
 }
 
-/// Words first, then the flags, all of them with values.
+/// The command line with arguments first, then flags with explicit values.
 fn cause(words: &[String], flags: &FlagSet) -> String {
     let (mut text, mut options) = (String::from("kubectl"), String::new());
     let mut words = words.iter();
@@ -75,7 +75,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_command_line_is_told_as_pflag_reads_it() {
+    fn the_command_line_is_recorded_as_pflag_parses_it() {
         let mut flags = FlagSet::default();
         for specs in crate::flags::SET_IMAGE.iter().chain(crate::flags::GLOBAL) {
             flags.declare(specs, false);

@@ -1,5 +1,5 @@
-//! What a command is about: objects in files, objects by name, or all of some kinds. Cli-runtime's `resource.Builder`,
-//! with its errors.
+//! Resolves a command's target objects: from files, by name, or by resource type. Mirrors
+//! cli-runtime's `resource.Builder`, including its errors.
 
 use apimachinery::Value;
 use proto::http::Header;
@@ -10,16 +10,16 @@ use crate::failure::Outcome;
 use crate::manifests::{self, Manifest};
 use crate::place::at;
 
-/// One object, by where it is.
+/// A target object and its location.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Target {
     pub(crate) resource: Resource,
-    /// Empty for what is in none.
+    /// Empty for a cluster-scoped object.
     pub(crate) namespace: String,
     pub(crate) name: String,
     /// The file that names it.
     pub(crate) source: String,
-    /// What the file says, or the server; null as long as nobody has looked.
+    /// The object from the file or the server. Null until it has been read.
     pub(crate) object: Value,
 }
 
@@ -28,7 +28,7 @@ impl Target {
         self.resource.object_path(&self.namespace, &self.name)
     }
 
-    /// Resource and name, for errors that do not say them.
+    /// Resource and name, for errors that do not include them.
     pub(crate) fn about(&self) -> String {
         format!("{} {}", self.resource.full_name(), self.name)
     }
@@ -37,8 +37,8 @@ impl Target {
         Request::get(self.path()).about(self.about())
     }
 
-    /// What the server has of it, or of the part that `--subresource` names. Where its namespace is missing too, that is
-    /// what is told.
+    /// Fetches the object, or its `--subresource`. If the namespace does not exist either, reports
+    /// that instead.
     pub(crate) async fn fetch(&self, context: &Context, headers: &[Header]) -> Outcome<Value> {
         let client = context.client().await?;
         let mut request = self.get();
@@ -62,22 +62,22 @@ impl Target {
     }
 }
 
-/// What the command line asks for.
+/// The targets given on the command line.
 pub(crate) enum Requested {
     Files(Vec<Manifest>),
-    /// All objects of these kinds that the selectors let through.
+    /// All objects of these resources that match the selectors.
     Kinds(Vec<Resource>),
     Named(Vec<(Resource, String)>),
 }
 
-/// How a command reads its words.
+/// How a command interprets its arguments.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Rules {
     /// A kind alone means all of its objects.
     pub(crate) kind_is_enough: bool,
-    /// More than one kind is too much.
+    /// Only one resource type is allowed.
     pub(crate) one_kind: bool,
-    /// An object's file is checked as if it were to be written.
+    /// Manifests are validated as for a write.
     pub(crate) validates: bool,
 }
 
@@ -145,7 +145,7 @@ pub(crate) async fn requested(
     Ok(Requested::Named(names.iter().map(|name| (resource.clone(), name.clone())).collect()))
 }
 
-/// `pods,svc a b`: the kinds and the names. Kinds may have blanks behind their commas.
+/// Splits `pods,svc a b` into resource types and names. Spaces around the commas are allowed.
 fn kinds_and_names(words: &[String]) -> Option<(Vec<String>, &[String])> {
     let mut end = 1;
     while end < words.len() && (words[end - 1].ends_with(',') || words[end].starts_with(',')) {
@@ -156,7 +156,7 @@ fn kinds_and_names(words: &[String]) -> Option<(Vec<String>, &[String])> {
     Some((kinds, &words[end..]))
 }
 
-/// With each category in place of its name.
+/// Replaces each category with its resources.
 async fn expanded(context: &Context, client: &Client, kinds: &[String]) -> Outcome<Vec<String>> {
     let discovery = client.discovery(context).await?;
     let mut expanded = Vec::new();
@@ -208,20 +208,20 @@ fn check_scope(context: &Context, resource: &Resource) -> Outcome {
     }
 }
 
-/// Objects that were found, what went wrong on the way, and whether one alone was asked for.
+/// The objects found, any errors, and whether a single object was requested.
 pub(crate) struct Found {
     pub(crate) targets: Vec<Target>,
     pub(crate) failures: Vec<Failure>,
     pub(crate) is_single: bool,
 }
 
-/// The objects themselves. What comes from a file is as the file has it, unless `fetches` asks for what the server
-/// makes of it.
+/// Resolves the target objects. Objects from files are returned as written, unless `fetches`
+/// requests the server's version.
 pub(crate) async fn find(context: &Context, rules: Rules, fetches: bool) -> Outcome<Found> {
     find_words(context, &context.words, rules, fetches).await
 }
 
-/// The same for some of the words only.
+/// Like `find`, with explicit arguments.
 pub(crate) async fn find_words(
     context: &Context,
     words: &[String],
@@ -274,7 +274,7 @@ pub(crate) async fn find_words(
     Ok(found)
 }
 
-/// Objects in files as they are, for `--local`: nobody is asked what their kinds are.
+/// Reads objects from files without discovery, for `--local`.
 pub(crate) async fn find_local(context: &Context) -> Outcome<Found> {
     let files = manifests::read(context, false).await?;
     let targets: Vec<Target> = files
@@ -290,7 +290,7 @@ pub(crate) async fn find_local(context: &Context) -> Outcome<Found> {
     Ok(Found { targets, failures: Vec::new(), is_single })
 }
 
-/// Where an object from a file belongs.
+/// Resolves the resource and namespace of a manifest.
 pub(crate) async fn target(
     context: &Context,
     manifest: Manifest,
@@ -326,7 +326,7 @@ pub(crate) async fn target(
     Ok(Target { resource, namespace, name, source, object })
 }
 
-/// All objects of a kind that the selectors let through.
+/// All objects of a resource that match the selectors.
 pub(crate) async fn list(
     context: &Context,
     resource: &Resource,
@@ -338,7 +338,7 @@ pub(crate) async fn list(
         let kind = kind.strip_suffix("List").unwrap_or(&resource.kind).to_string();
         for item in page["items"].as_array().into_iter().flatten() {
             let mut object = item.clone();
-            // Items of a list do not say what they are.
+            // List items have no `kind` or `apiVersion`.
             if object.is_object() && object["kind"].is_null() {
                 object["kind"] = kind.as_str().into();
                 object["apiVersion"] = resource.api_version().into();
@@ -352,7 +352,7 @@ pub(crate) async fn list(
     Ok(targets)
 }
 
-/// A list, in as many pages as `--chunk-size` makes of it.
+/// Fetches a list in pages of `--chunk-size`.
 pub(crate) async fn pages(
     context: &Context,
     resource: &Resource,
@@ -386,7 +386,7 @@ pub(crate) async fn pages(
     }
 }
 
-/// `EnhanceListError`: what was looked for.
+/// `EnhanceListError`: adds the resource and selectors to the message.
 fn enhanced(failure: Failure, resource: &Resource, labels: &str, fields: &str) -> Failure {
     let Failure::Status(mut status) = failure else { return failure };
     if ["BadRequest", "NotFound"].contains(&status.reason.as_str()) {

@@ -1,12 +1,12 @@
-//! `~/.kube/cache/discovery`: what a server was found to have, for the next kubectl. It is believed for six hours, so
-//! a kind that is gone since is still asked for, and one that is new is looked up afresh.
+//! The discovery cache in `~/.kube/cache/discovery`. Entries are valid for six hours, so kubectl
+//! still requests a kind that has since been removed. An unknown kind triggers a refresh.
 
 use apimachinery::Value;
 use posix::{ByteString, Process, path};
 
 use crate::context::Context;
 
-/// `discovery.CachedDiscoveryClient`'s.
+/// The TTL of `discovery.CachedDiscoveryClient`.
 const AGE_MAX_US: u64 = 6 * 3_600 * 1_000_000;
 
 pub(super) struct Cache {
@@ -15,7 +15,7 @@ pub(super) struct Cache {
 }
 
 impl Cache {
-    /// The folder of a server, whose name has no characters that a path cannot have.
+    /// The cache of the server at `url`. Characters that are unsafe in a path become `_`.
     pub(super) fn new(context: &Context, url: &str) -> Cache {
         let process = context.process.clone();
         let text = |name: &str| {
@@ -42,7 +42,7 @@ impl Cache {
         serde_json::from_slice(&self.process.files().read(&path).ok()?).ok()
     }
 
-    /// Nobody minds if there is no room for it.
+    /// Best effort: write errors are ignored.
     pub(super) fn write(&self, name: &str, value: &Value) {
         let path = path::join(&self.folder, name);
         let (files, user) = (self.process.files(), self.process.user);

@@ -1,4 +1,4 @@
-//! A single HTTP call, over TLS where the server's URL says so.
+//! A single HTTP request, over TLS if the server's URL is `https`.
 
 use std::cell::{Cell, RefCell};
 use std::pin::pin;
@@ -21,10 +21,10 @@ use crate::failure::{Failure, Outcome};
 use crate::kubeconfig::Stanza;
 use crate::kubeconfig::server::Server;
 
-/// `http.Transport`'s own patience with a server that does not say who it is.
+/// The TLS handshake timeout of `http.Transport`.
 const HANDSHAKE_US: u64 = 10_000_000;
 
-/// What is asked of a server.
+/// An HTTP request to the API server.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Request {
     pub(crate) method: &'static str,
@@ -32,7 +32,7 @@ pub(crate) struct Request {
     pub(crate) target: String,
     pub(crate) headers: Vec<Header>,
     pub(crate) body: Vec<u8>,
-    /// `pods x`: resource and name, for errors that do not say it themselves.
+    /// Resource and name (`pods x`), added to errors that do not include them.
     pub(crate) about: String,
 }
 
@@ -41,7 +41,7 @@ impl Request {
         Request { method: "GET", target: target.into(), ..Request::default() }
     }
 
-    /// One with an object for a body.
+    /// A request with a JSON body.
     pub(crate) fn with(method: &'static str, target: impl Into<String>, body: &Value) -> Request {
         let body = apimachinery::json::compact(body).into_bytes();
         let headers = vec![Header::new("Content-Type", "application/json")];
@@ -53,7 +53,8 @@ impl Request {
         self
     }
 
-    /// It is about an object without a name: its path would be that of all objects.
+    /// Whether the request targets an object with an empty name, so that its path would address the
+    /// whole collection.
     pub(super) fn lacks_name(&self) -> bool {
         let path = self.target.split('?').next().unwrap_or_default();
         !self.about.is_empty() && (path.ends_with('/') || path.contains("//"))
@@ -64,22 +65,22 @@ impl Request {
     }
 }
 
-/// A server that calls can be made to.
+/// A connection to an API server.
 pub(crate) struct Connection {
     process: Process,
     server: Server,
     metadata: Metadata,
-    /// Where the server was reached and as which session: all calls share it, as those of HTTP/2 do.
+    /// The resolved address and TLS session. All requests share them, as with HTTP/2.
     way: RefCell<Option<Way>>,
     headers: Vec<Header>,
     trace: Trace,
     pub(super) warnings: Cell<usize>,
 }
 
-/// An address, and what goes with each call to it.
+/// An address and the metadata sent with each request to it.
 type Way = (String, Metadata);
 
-/// A stream's lines.
+/// Splits a streamed response into lines.
 pub(crate) struct Lines {
     stream: Box<dyn Stream>,
     buffer: Vec<u8>,
@@ -130,7 +131,7 @@ impl Connection {
         Some(self.server.timeout_ns).filter(|ns| *ns > 0)
     }
 
-    /// With the time that it may take in its query, as client-go does it.
+    /// The path and query, with the `timeout` parameter that client-go adds.
     fn target(&self, request: &Request) -> String {
         let Some(ns) = self.timeout() else { return request.target.clone() };
         let sign = if request.target.contains('?') { '&' } else { '?' };
@@ -157,7 +158,7 @@ impl Connection {
         format!("dial tcp {host}:{}: connect: connection refused", self.server.port)
     }
 
-    /// Tells what is sent, if anybody wants to know.
+    /// Encodes the request and logs it if `-v` is high enough.
     async fn told(&self, request: &Request) -> Outcome<Bytes> {
         let http = self.http(request);
         let url = format!("{}{}", self.server.url, http.target);
@@ -165,7 +166,7 @@ impl Connection {
         Ok(http.encode_to_vec().into())
     }
 
-    /// Tells how that went, and since when it took so long.
+    /// Logs the response and its latency if `-v` is high enough.
     async fn ended(
         &self,
         request: &Request,
@@ -197,7 +198,7 @@ impl Connection {
         }
     }
 
-    /// The way to the server, and whether it was there before.
+    /// The address and session to use, and whether they are reused from an earlier request.
     async fn way(&self, request: &Request) -> Outcome<(Way, bool)> {
         let known = self.way.borrow().clone();
         match known {
@@ -206,7 +207,8 @@ impl Connection {
         }
     }
 
-    /// Whether that end means that the way was with a server which is no more, so that another one is to be found.
+    /// Whether a reused connection turned out to be dead, so that the request should reconnect. Any
+    /// failure drops the cached connection.
     fn is_lost(&self, was_there: bool, end: &CallResult) -> bool {
         if !matches!(end, CallResult::Reply(Ok(_))) {
             self.way.replace(None);
@@ -219,8 +221,8 @@ impl Connection {
         was_there && is_over
     }
 
-    /// Where calls go, and as which session. Without TLS nobody knows before the call whether anybody is there, so it
-    /// goes to the name's first address.
+    /// Picks the address and opens the TLS session. Without TLS there is no handshake to probe the
+    /// addresses with, so the first one is used.
     async fn connect(&self, request: &Request) -> Outcome<Way> {
         let hosts = self.process.kernel.addresses(&self.server.host);
         let mut why = format!("dial tcp: lookup {}: no such host", self.server.host);
@@ -245,7 +247,8 @@ impl Connection {
         Err(self.failed(request, why))
     }
 
-    /// A session's number; none with a server that has no certificate, which the lab allows.
+    /// Returns the TLS session ID, or `None` if the server has no certificate, which the lab
+    /// allows.
     async fn handshake(&self, address: &str) -> Result<Option<u64>, String> {
         let config = tls_config(&self.process, &self.server)?;
         let told = |error: ConnectError| match error {
@@ -277,7 +280,7 @@ impl Connection {
         server.finish(&self.process, &config).await.map(Some).map_err(told)
     }
 
-    /// Calls the server and waits for all of its answer.
+    /// Sends the request and waits for the complete response.
     pub(crate) async fn call(&self, request: &Request) -> Outcome<Response> {
         let mut running = pin!(self.call_without_limit(request));
         let limit_us = self.timeout().and_then(|ns| u64::try_from(ns / 1_000).ok());
@@ -311,7 +314,7 @@ impl Connection {
             }
             break match end {
                 CallResult::Reply(Ok(bytes)) => {
-                    // Whose server has died hears nothing.
+                    // Status 0: the server died without responding.
                     let response = Response::decode(bytes).ok().filter(|it| it.status != 0);
                     response.ok_or_else(|| self.failed(request, "EOF"))
                 }
@@ -322,7 +325,7 @@ impl Connection {
         answer
     }
 
-    /// A conversation in messages of both sides, which is what a WebSocket is for. The head is that of the answer.
+    /// Opens a bidirectional message stream, like a WebSocket. Also returns the response head.
     pub(crate) async fn converse(&self, request: &Request) -> Outcome<(Response, Box<dyn Stream>)> {
         let message = self.told(request).await?;
         let since_us = self.process.kernel.now_us();
@@ -343,14 +346,14 @@ impl Connection {
         Ok((head?, stream))
     }
 
-    /// An answer in pieces: its head, then lines.
+    /// Opens a streamed response: the head, then lines.
     pub(crate) async fn open(&self, request: &Request) -> Outcome<(Response, Lines)> {
         let (head, stream) = self.converse(request).await?;
         let buffer = if head.status == 200 { head.body.to_vec() } else { Vec::new() };
         Ok((head, Lines { stream, buffer }))
     }
 
-    /// Shows the server's `Warning` headers, each text once for an answer.
+    /// Prints the server's `Warning` headers, deduplicated per response.
     pub(crate) async fn warn(&self, response: &Response) -> Outcome {
         let mut seen: Vec<&str> = Vec::new();
         for header in &response.headers {
@@ -368,7 +371,8 @@ impl Connection {
     }
 }
 
-/// Headers that say who asks. Without any credentials a secure server is a reason to ask a person.
+/// The authentication and impersonation headers. Prompts the user if an `https` server has no
+/// credentials configured.
 async fn credentials(context: &Context, server: &Server) -> Outcome<Vec<Header>> {
     let user = &server.user;
     let mut headers = Vec::new();
@@ -438,7 +442,7 @@ fn tls_config(process: &Process, server: &Server) -> Result<ClientConfig, String
     Ok(config)
 }
 
-/// What a field's `-data` says, or the file that it names.
+/// The decoded `<field>-data`, or else the contents of the file that `<field>` names.
 fn material(process: &Process, stanza: &Stanza, field: &str) -> Result<Option<Vec<u8>>, String> {
     let data = stanza.text(&format!("{field}-data"));
     if !data.is_empty() {
@@ -450,7 +454,7 @@ fn material(process: &Process, stanza: &Stanza, field: &str) -> Result<Option<Ve
     }
     let path = match stanza.origin.is_empty() || name.starts_with('/') {
         true => process.path(name),
-        // A relative name starts at the kubeconfig that it stands in.
+        // A relative path is resolved against the kubeconfig that contains it.
         false => {
             let origin = process.path(&stanza.origin);
             posix::path::normal(posix::path::parent(&origin), name)

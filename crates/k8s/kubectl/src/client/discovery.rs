@@ -1,5 +1,5 @@
-//! What a server has: `/api`, `/apis`, and what is below each version; and what a word on the command line means
-//! there, as `restmapper` and cli-runtime's `mappingFor` find it.
+//! API discovery (`/api`, `/apis` and each version's resources), and the mapping from command-line
+//! arguments to resources, after `restmapper` and cli-runtime's `mappingFor`.
 
 use apimachinery::Value;
 use serde_json::json;
@@ -8,10 +8,10 @@ use super::cache::Cache;
 use super::{Client, Request, Resource};
 use crate::failure::Outcome;
 
-/// A group of the API.
+/// An API group.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Group {
-    /// Empty for the core.
+    /// Empty for the core group.
     pub(crate) name: String,
     /// As the server lists them.
     pub(crate) versions: Vec<String>,
@@ -21,14 +21,14 @@ pub(crate) struct Group {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Discovery {
     pub(crate) groups: Vec<Group>,
-    /// Of all versions, those that are preferred first in their group.
+    /// The resources of all versions, with each group's preferred version first.
     resources: Vec<Resource>,
-    /// It is what an earlier kubectl was told.
+    /// Whether this came from the on-disk cache.
     pub(super) is_old: bool,
 }
 
 impl Discovery {
-    /// What an earlier kubectl has written down, if that is not too long ago.
+    /// Reads the on-disk cache, unless it has expired.
     pub(super) fn cached(cache: &Cache) -> Option<Discovery> {
         let groups = cache.read("servergroups.json")?;
         let mut discovery =
@@ -40,16 +40,16 @@ impl Discovery {
         Some(discovery)
     }
 
-    /// Asks the server.
+    /// Runs discovery against the server and updates the cache.
     pub(super) async fn load(client: &Client, cache: &Cache) -> Outcome<Discovery> {
         let core = client.object(Request::get(client.timed("/api"))).await;
         let core = match core {
-            // A server without the core will do.
+            // A server without the core group is acceptable.
             Err(failure) if failure.is("NotFound") => None,
             core => Some(core?),
         };
         let mut groups = match client.object(Request::get(client.timed("/apis"))).await {
-            // And so will one with nothing else.
+            // So is a server with only the core group.
             Err(failure) if core.is_none() && !failure.is("NotFound") => return Err(failure),
             Err(_) => json!({"kind": "APIGroupList", "apiVersion": "v1", "groups": []}),
             Ok(groups) => groups,
@@ -77,7 +77,7 @@ impl Discovery {
         });
         let answers = together(asked.collect()).await;
         for ((group, version), answer) in versions.iter().zip(answers) {
-            // A version that is not served after all is left out, as kubectl does it.
+            // Like kubectl, skip a version that is listed but not served.
             let Ok(list) = answer else { continue };
             cache.write(&file_of(group, version), &list);
             discovery.add(group, version, &list);
@@ -85,7 +85,7 @@ impl Discovery {
         Ok(discovery)
     }
 
-    /// Groups and versions, those that are preferred before others of their group.
+    /// All group versions, with each group's preferred version first.
     fn versions(&self) -> Vec<(String, String)> {
         let mut all = Vec::new();
         for group in &self.groups {
@@ -105,7 +105,7 @@ impl Discovery {
         self.resources.iter().filter(|resource| !resource.name.contains('/'))
     }
 
-    /// Every resource that can be asked for by itself, in the preferred version of its group.
+    /// All resources except subresources, in their group's preferred version.
     pub(crate) fn preferred(&self) -> impl Iterator<Item = &Resource> {
         self.whole().filter(|resource| {
             self.groups
@@ -114,7 +114,7 @@ impl Discovery {
         })
     }
 
-    /// What a category such as `all` stands for.
+    /// The resources in a category such as `all`.
     pub(crate) fn category(&self, name: &str) -> Vec<String> {
         let is_in = |resource: &&Resource| resource.categories.iter().any(|other| other == name);
         self.preferred().filter(is_in).map(Resource::full_name).collect()
@@ -137,7 +137,7 @@ impl Discovery {
         let by_name = |row: &&Resource| row.name == name || row.singular == name;
         let by_short_name = |row: &&Resource| row.short_names.contains(&name);
         let exact = |row: &&Resource| group.is_empty() || row.group == group;
-        // A group may be told by its beginning.
+        // A group may be abbreviated to a prefix.
         let near = |row: &&Resource| row.group.starts_with(group);
         let rows = || self.whole().filter(is_there);
         rows()
@@ -172,7 +172,7 @@ fn read_groups(list: &Value) -> Vec<Group> {
     list["groups"].as_array().into_iter().flatten().map(read).collect()
 }
 
-/// Waits for several answers at once.
+/// Awaits several futures concurrently.
 pub(crate) async fn together<T>(mut waiting: Vec<posix::LocalFuture<'_, T>>) -> Vec<T> {
     use std::task::Poll;
     let mut ready: Vec<Option<T>> = waiting.iter().map(|_| None).collect();

@@ -1,7 +1,7 @@
-//! The API server as kubectl sees it: requests, and the texts of those that fail.
+//! kubectl's API client: requests and their error messages.
 //!
-//! [`Connection`] makes a single call, [`Discovery`] knows what the server has, [`Resource`] is one row of that.
-//! Left out: HTTP/2, retries, client-side throttling.
+//! [`Connection`] sends a single request, [`Discovery`] lists the server's resources, and
+//! [`Resource`] is one of them. Left out: HTTP/2, retries, client-side throttling.
 
 mod cache;
 mod connection;
@@ -28,13 +28,13 @@ use crate::context::Context;
 use crate::failure::Outcome;
 use crate::kubeconfig::server::Server;
 
-/// Whoever answers requests.
+/// Read access to an API server.
 pub(crate) trait Api {
     /// The object or list at a path such as `/api/v1/namespaces/default/pods?labelSelector=a%3Db`.
     fn get<'a>(&'a self, path: &'a str) -> posix::LocalFuture<'a, Result<Value, Failure>>;
 }
 
-/// The server of a context.
+/// A client for the server of one context.
 pub(crate) struct Client {
     connection: Connection,
     cache: Cache,
@@ -47,7 +47,7 @@ impl Api for Client {
     }
 }
 
-/// The wait that discovery allows itself when nobody sets one.
+/// The timeout of discovery requests if `--request-timeout` is not set.
 const DISCOVERY_TIMEOUT: &str = "32s";
 
 impl Client {
@@ -61,22 +61,22 @@ impl Client {
         self.connection.url()
     }
 
-    /// An answer as a stream, whatever it says.
+    /// Opens a streamed response without checking its status.
     pub(crate) async fn open(&self, request: &Request) -> Outcome<(Response, Box<dyn Stream>)> {
         self.connection.converse(request).await
     }
 
-    /// How many the server has sent.
+    /// The number of warnings that the server has sent.
     pub(crate) fn warnings(&self) -> usize {
         self.connection.warnings.get()
     }
 
-    /// An answer of any status, for those who look at it themselves.
+    /// Returns the response without checking its status.
     pub(crate) async fn answer(&self, request: &Request) -> Outcome<Response> {
         self.connection.call(request).await
     }
 
-    /// The body of a good answer.
+    /// The body of a successful response.
     pub(crate) async fn body(&self, request: Request) -> Outcome<Vec<u8>> {
         if request.lacks_name() {
             return Err("resource name may not be empty".into());
@@ -89,7 +89,7 @@ impl Client {
         }
     }
 
-    /// The object that a request is answered with.
+    /// The response body, parsed as a JSON object.
     pub(crate) async fn object(&self, request: Request) -> Outcome<Value> {
         let body = self.body(request).await?;
         match serde_json::from_slice(&body) {
@@ -101,7 +101,7 @@ impl Client {
         }
     }
 
-    /// Events for as long as the server sends any.
+    /// Streams watch events until the server closes the stream.
     pub(crate) async fn watch(&self, request: Request) -> Outcome<Lines> {
         let (head, lines) = self.connection.open(&request).await?;
         match head.status {
@@ -110,7 +110,7 @@ impl Client {
         }
     }
 
-    /// The streams of a container.
+    /// Upgrades the request to a WebSocket that carries a container's streams.
     pub(crate) async fn converse(&self, request: Request) -> Outcome<Box<dyn Stream>> {
         let request = request
             .header(Header::new("Connection", "Upgrade"))
@@ -122,7 +122,7 @@ impl Client {
         }
     }
 
-    /// What the server has, or had when it was asked last.
+    /// The discovery information, possibly cached.
     pub(crate) async fn discovery(&self, context: &Context) -> Outcome<Rc<Discovery>> {
         if let Some(discovery) = &*self.discovery.borrow() {
             return Ok(discovery.clone());
@@ -133,7 +133,8 @@ impl Client {
         }
     }
 
-    /// Asks what there is. `tries` is how often kubectl does so before it gives up, with a line of its log each time.
+    /// Runs discovery. On failure it logs `tries` error lines, one for each attempt that the real
+    /// kubectl makes.
     pub(crate) async fn discover(&self, context: &Context, tries: u32) -> Outcome<Rc<Discovery>> {
         match Discovery::load(self, &self.cache).await {
             Ok(discovery) => Ok(self.keep(discovery)),
@@ -154,7 +155,7 @@ impl Client {
         discovery
     }
 
-    /// What a lookup finds, once more with the server's present answer if an old one has nothing.
+    /// Runs `look`, and retries with fresh discovery if the cached information has no match.
     async fn look_up(
         &self,
         context: &Context,
@@ -191,7 +192,7 @@ impl Client {
         self.look_up(context, |discovery| discovery.of(api_version, kind).cloned()).await
     }
 
-    /// A path of discovery, with the time that it may take.
+    /// Adds the default timeout to a discovery path.
     fn timed(&self, path: &str) -> String {
         match self.connection.timeout() {
             Some(_) => path.to_string(),
@@ -200,7 +201,8 @@ impl Client {
     }
 }
 
-/// What an answer that is no good one says, or what its status means.
+/// The error for an unsuccessful response: the `Status` in its body, or one derived from the HTTP
+/// code.
 fn refusal(request: &Request, response: &Response) -> Failure {
     let body: Option<Value> = serde_json::from_slice(&response.body).ok();
     if let Some(status) = body.as_ref().and_then(Status::from_json) {
@@ -258,7 +260,7 @@ fn refusal(request: &Request, response: &Response) -> Failure {
     Failure::Status(Status::new(code, reason, message))
 }
 
-/// A query's pairs, escaped as `url.Values.Encode` does it: in order of their names.
+/// A query string, escaped and sorted by name like `url.Values.Encode`.
 pub(crate) fn query(pairs: &[(&str, &str)]) -> String {
     let mut pairs: Vec<_> = pairs.iter().filter(|(_, value)| !value.is_empty()).collect();
     pairs.sort_by_key(|(name, _)| *name);
@@ -284,7 +286,7 @@ pub(crate) fn escaped(text: &str) -> String {
     escaped
 }
 
-/// `Accept` for a table of what is asked for.
+/// The `Accept` header that requests a server-side `Table`.
 pub(crate) fn table_header() -> Header {
     let table = "application/json;as=Table;v=v1;g=meta.k8s.io";
     let older = "application/json;as=Table;v=v1beta1;g=meta.k8s.io";

@@ -1,14 +1,14 @@
-//! One kind of objects, as discovery tells it.
+//! An API resource, as reported by discovery.
 
 use apimachinery::Value;
 
 /// A row of `kubectl api-resources`, or a subresource (`pods/log`).
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Resource {
-    /// Empty for the core.
+    /// Empty for the core group.
     pub(crate) group: String,
     pub(crate) version: String,
-    /// Its plural, in paths.
+    /// The plural name, used in paths.
     pub(crate) name: String,
     pub(crate) singular: String,
     pub(crate) kind: String,
@@ -42,7 +42,7 @@ impl Resource {
         }
     }
 
-    /// The resource of an object as kubectl knows it without asking.
+    /// The resource of an object, from the built-in table instead of discovery.
     pub(crate) fn known(object: &Value) -> Resource {
         let text = |name: &str| object[name].as_str().unwrap_or_default();
         let (api_version, kind) = (text("apiVersion"), text("kind"));
@@ -79,7 +79,7 @@ impl Resource {
         }
     }
 
-    /// `pod`, `deployment.apps`: what stands before a name in results.
+    /// `pod`, `deployment.apps`: the prefix of an object's name in output.
     pub(crate) fn kind_name(&self) -> String {
         let kind = self.kind.to_lowercase();
         match self.group.is_empty() {
@@ -88,7 +88,7 @@ impl Resource {
         }
     }
 
-    /// The path of its objects. Without a namespace it is that of all of them.
+    /// The collection path. An empty namespace means all namespaces.
     pub(crate) fn path(&self, namespace: &str) -> String {
         let root = if self.group.is_empty() { "/api" } else { "/apis" };
         match self.is_namespaced && !namespace.is_empty() {

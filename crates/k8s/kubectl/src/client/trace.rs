@@ -1,5 +1,6 @@
-//! `-v`: what client-go logs about its calls from level 6 on (`transport/round_trippers.go`, `rest/request.go`). Times
-//! are the lab's. Left out: other lines of these levels, and the phases of a connection at level 9.
+//! `-v`: client-go's request logging at level 6 and above (`transport/round_trippers.go`,
+//! `rest/request.go`). Timestamps are simulated time. Left out: other log lines at these levels,
+//! and the connection phases at level 9.
 
 use golang::klog::value;
 use golang::quote::quote;
@@ -8,14 +9,14 @@ use proto::http::{Header, Request, Response};
 
 use crate::klog;
 
-/// Where client-go's lines stand.
+/// The source locations that client-go's log lines show.
 const REQUEST: &str = "round_trippers.go:527";
 const RESPONSE: &str = "round_trippers.go:632";
 const BODY: &str = "helper.go:246";
-/// Most of a body that levels 8 and 9 show.
+/// The maximum number of body bytes logged at levels 8 and 9.
 const BODY_MAX: [usize; 2] = [1_024, 10_240];
 
-/// How much is told.
+/// The verbosity level.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Trace(pub(super) i64);
 
@@ -105,7 +106,7 @@ impl Trace {
     }
 }
 
-/// Sorted, without credentials.
+/// The headers to log: sorted, with credentials masked.
 fn shown(headers: &[Header]) -> impl Iterator<Item = Header> {
     let mut headers: Vec<Header> = headers.iter().filter(|it| it.name != "Host").cloned().collect();
     headers.sort_by(|a, b| a.name.cmp(&b.name));
@@ -126,7 +127,7 @@ fn quoted(text: &str) -> String {
     quote(text.as_bytes())
 }
 
-/// The words after a status.
+/// The HTTP reason phrase of a status code.
 fn phrase(status: u32) -> &'static str {
     match status {
         101 => "Switching Protocols",

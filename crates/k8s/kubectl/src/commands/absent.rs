@@ -1,9 +1,12 @@
-//! What kubectl has and this lab has not, beside whole commands ([`crate::cobra::Run::Absent`]): flags of commands that
-//! are there. Each is refused by its name. Those that change nothing here are taken in silence, as they change no answer.
+//! Unimplemented flags of implemented commands. For whole commands see
+//! [`crate::cobra::Run::Absent`].
+//!
+//! Each such flag is rejected by name. Flags that could not affect the result here are silently
+//! accepted.
 
 use golang::pflag::FlagSet;
 
-/// By command; those of `kubectl` are every command's.
+/// Unimplemented flags by command. Those of `kubectl` are global.
 const FLAGS: &[(&str, &str)] = &[
     ("kubectl", "proxy-url"),
     ("kubectl apply", "prune-allowlist"),
@@ -23,7 +26,7 @@ const FLAGS: &[(&str, &str)] = &[
     ("kubectl top pod", "field-selector"),
 ];
 
-/// How much is done at once, how bytes are written on their way, and what is only looked at between releases.
+/// Flags that are accepted and ignored: they concern concurrency, wire encoding or version skew.
 #[cfg(test)]
 pub(crate) const IDLE: [&str; 7] = [
     "concurrency",
@@ -35,13 +38,13 @@ pub(crate) const IDLE: [&str; 7] = [
     "use-protocol-buffers",
 ];
 
-/// Whether a command has a flag that the lab has not.
+/// Whether `flag` of the command `path` is unimplemented.
 pub(crate) fn is_absent(path: &str, flag: &str) -> bool {
     let own = FLAGS.iter().filter(|(of, _)| *of == path);
     own.flat_map(|(_, flags)| flags.split(' ')).any(|name| name == flag)
 }
 
-/// The first such flag that was given, with its command. `why` is what the flags themselves say.
+/// The first unimplemented flag that was given, with its command. `why` is the flag parser's error.
 pub(crate) fn given(path: &str, flags: &FlagSet, why: Option<&str>) -> Option<String> {
     let unknown = why.and_then(|why| why.strip_prefix("unknown flag: --"));
     if let Some(name) = unknown.filter(|name| is_absent("kubectl", name)) {

@@ -1,7 +1,8 @@
-//! `kubectl apply`: an object as a file has it. On this side with a three-way patch between what was applied last,
-//! the file and the server, or with `--server-side` there.
+//! `kubectl apply`: client-side, with a three-way patch between the last applied configuration, the
+//! manifest and the live object, or server-side with `--server-side`.
 //!
-//! Left out: `--prune`, apply sets, and the change of an object's managers from one way to the other.
+//! Left out: `--prune` and apply sets. The migration of field managers to server-side apply is in
+//! the `upgrade` module.
 
 use apimachinery::{Value, kinds, patch, strategic};
 use serde_json::json;
@@ -83,7 +84,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
     Ok(())
 }
 
-/// Flags that do not go together, and what is left out.
+/// Rejects conflicting and unimplemented flags.
 fn check(context: &Context, dry_run: DryRun) -> Outcome {
     let flags = &context.flags;
     let is_remote = flags.bool("server-side");
@@ -194,7 +195,7 @@ async fn apply(
     Ok((patched, "configured"))
 }
 
-/// The patch that leads from the server's object to the file's.
+/// The three-way patch from the live object to the manifest.
 fn difference(original: &Value, modified: &Value, current: &Value) -> Outcome<(Patch, Value)> {
     let text = |name: &str| modified[name].as_str().unwrap_or_default();
     match kinds::kind(text("apiVersion"), text("kind")) {
@@ -206,7 +207,7 @@ fn difference(original: &Value, modified: &Value, current: &Value) -> Outcome<(P
     }
 }
 
-/// What a patch makes of an object, without a server.
+/// Applies a patch locally, without a server.
 pub(super) fn locally(object: &Value, kind: Patch, patch: &Value) -> Result<Value, String> {
     let mut patched = object.clone();
     match kind {
@@ -226,7 +227,7 @@ pub(super) fn locally(object: &Value, kind: Patch, patch: &Value) -> Result<Valu
     Ok(patched)
 }
 
-/// Which object it is, as errors tell it.
+/// Identifies the object in error messages.
 fn told(target: &Target) -> String {
     let resource = &target.resource;
     let api_version = resource.api_version();

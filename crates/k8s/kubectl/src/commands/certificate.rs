@@ -1,5 +1,5 @@
-//! `kubectl certificate approve` and `deny`: what an administrator says to a request for a certificate. `--force`
-//! has nothing to change here: what has been said is not said again.
+//! `kubectl certificate approve` and `deny`, for certificate signing requests. `--force` has no
+//! effect here: an existing condition is not added again.
 
 use golang::time::iso8601_ms;
 use serde_json::json;

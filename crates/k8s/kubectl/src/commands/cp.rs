@@ -1,7 +1,7 @@
-//! `kubectl cp` (`pkg/cmd/cp`): files and folders on their way as a tar archive, which a `tar` in the container packs or
-//! unpacks.
+//! `kubectl cp` (`pkg/cmd/cp`): transfers files and directories as a tar archive, which `tar` in
+//! the container packs or unpacks.
 //!
-//! Left out: symbolic links and patterns.
+//! Left out: symbolic links and globs.
 
 use apimachinery::Value;
 use posix::ustar::{self, Entry};
@@ -14,7 +14,7 @@ use crate::failure::{Failure, Outcome};
 use crate::files::go_error;
 use crate::requested::Target;
 
-/// Bytes that go to a container at once.
+/// The size of each chunk sent to a container.
 const PIECE_BYTES: usize = 32 << 10;
 const BAD_SPEC: &str = "filespec must match the canonical format: [[namespace/]pod:]file/path";
 
@@ -22,7 +22,7 @@ const BAD_SPEC: &str = "filespec must match the canonical format: [[namespace/]p
 #[derive(Debug, PartialEq, Eq)]
 struct Spec<'w> {
     namespace: &'w str,
-    /// Empty for a file of this machine.
+    /// Empty for a local file.
     pod: &'w str,
     file: &'w str,
 }
@@ -41,7 +41,7 @@ impl<'w> Spec<'w> {
     }
 }
 
-/// The shortest name of the same path (Go's `path.Clean`).
+/// The shortest equivalent path (Go's `path.Clean`).
 fn clean(path: &str) -> String {
     let mut parts: Vec<&str> = Vec::new();
     for part in path.split('/').filter(|part| !["", "."].contains(part)) {
@@ -58,7 +58,7 @@ fn clean(path: &str) -> String {
     }
 }
 
-/// A path's folder and its last name, as Go parts them.
+/// A path's directory and base name, as Go splits them.
 fn parted(path: &str) -> (String, String) {
     let whole = clean(path);
     match whole.rsplit_once('/') {
@@ -111,7 +111,7 @@ async fn to_pod(context: &Context, file: &str, to: &Spec<'_>) -> Outcome {
     remote.end(end).await
 }
 
-/// Files with what is above them; a folder stands for itself only if there is nothing in it.
+/// The archive entries for `top`. Only empty directories get their own entry.
 fn pack(context: &Context, top: &ByteString, name: &str) -> Outcome<Vec<Entry>> {
     let files = context.process.files();
     let failed = |error| Failure::Text(format!("open {top}: {}", go_error(error)));
@@ -138,14 +138,14 @@ fn pack(context: &Context, top: &ByteString, name: &str) -> Outcome<Vec<Entry>> 
 async fn from_pod(context: &Context, from: &Spec<'_>, file: &str) -> Outcome {
     let remote = Remote::find(context, from).await?;
     let (archive, end) = remote.archive(from.file).await?;
-    // What the real one has unpacked by then is a matter of chance.
+    // Unpack nothing on failure. How much the real kubectl has unpacked by then depends on timing.
     remote.end(end).await?;
     let entries = match ustar::read(&archive) {
         Ok(entries) => entries,
         Err(ustar::Damage::NotTar) => return Err("archive/tar: invalid tar header".into()),
         Err(ustar::Damage::Truncated) => return Err("unexpected EOF".into()),
     };
-    // What leads out of the root there is cut off.
+    // Strip leading `../` components, which would escape the container's root.
     let prefix = clean(from.file.trim_start_matches('/'));
     let prefix = prefix.trim_start_matches("../");
     let prefix = if [".", ".."].contains(&prefix) { "" } else { prefix };
@@ -212,8 +212,8 @@ impl<'c> Remote<'c> {
         Ok(Remote { context, client, pod, container })
     }
 
-    /// Runs a command to its end and gives the status that the server sends last; none when the connection broke.
-    /// Complaints are shown if they are `told`.
+    /// Runs a command to completion and returns the server's final status, or `None` if the
+    /// connection broke. Prints stderr if `told` is set.
     async fn run(
         &self,
         command: &[&str],
@@ -258,7 +258,7 @@ impl<'c> Remote<'c> {
         Ok(status["status"] == "Success")
     }
 
-    /// What `tar` makes of a path there. A connection that breaks is made again as often as `--retries` says.
+    /// Archives a remote path with `tar`. Reconnects up to `--retries` times.
     async fn archive(&self, file: &str) -> Outcome<(Vec<u8>, Option<Vec<u8>>)> {
         let most = self.context.flags.int("retries");
         let (mut archive, mut retries, mut from) = (Vec::new(), 0, 0);
@@ -291,7 +291,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_path_has_one_shortest_name() {
+    fn clean_returns_the_shortest_equivalent_path() {
         for (path, name) in [
             ("/a/../b//c/.", "/b/c"),
             ("a/..", "."),
@@ -313,7 +313,7 @@ mod tests {
     }
 
     #[test]
-    fn a_colon_parts_a_pod_from_its_file() {
+    fn a_colon_separates_pod_and_file() {
         let spec = |namespace, pod, file| Ok(Spec { namespace, pod, file });
         assert_eq!(Spec::read("a/b:c:d"), spec("a", "b", "c:d"));
         assert_eq!(Spec::read("/a/b"), spec("", "", "/a/b"));

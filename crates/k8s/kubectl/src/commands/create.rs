@@ -1,4 +1,4 @@
-//! `kubectl create`: objects from files, and those that generators make from flags.
+//! `kubectl create`: creates objects from manifests, or from flags through a generator.
 
 use super::raw;
 use super::write::Writer;
@@ -94,7 +94,7 @@ pub(crate) async fn generate(context: &Context, generator: &Generator) -> Outcom
     Ok(())
 }
 
-/// Most generators tell the server's no in their own words.
+/// Most generators wrap the server's error in their own message.
 fn told(name: &str, failure: Failure) -> Failure {
     let text = failure.text();
     match name.split_once(' ') {

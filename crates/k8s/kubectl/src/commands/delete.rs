@@ -10,10 +10,10 @@ use crate::context::{Context, DryRun};
 use crate::failure::{Failure, Outcome, all};
 use crate::requested::{Rules, Target, find};
 
-/// What is to become of objects, and how it is told.
+/// Deletion and output options.
 pub(super) struct Deletion {
     pub(super) dry_run: DryRun,
-    /// Seconds; less than zero for what the object's kind says.
+    /// The grace period in seconds. Negative means the default for the object's kind.
     pub(super) grace: i64,
     pub(super) policy: &'static str,
     pub(super) waits: bool,
@@ -180,7 +180,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
     deletion.run(context, found.targets, found.failures).await
 }
 
-/// Asks whether these are to go.
+/// Asks the user to confirm the deletion.
 async fn is_confirmed(context: &Context, targets: &[Target]) -> Outcome<bool> {
     if targets.is_empty() {
         context.out("No resources found\n").await?;

@@ -1,4 +1,5 @@
-//! `kubectl diff`: what the server has beside what it would make of the files, by `diff -u -N`. Left out: `--prune`.
+//! `kubectl diff`: compares live objects with the result of applying the manifests, using `diff -u
+//! -N`. Left out: `--prune`.
 
 use apimachinery::{Value, kinds, patch, strategic, yaml};
 use posix::{ByteString, path};
@@ -55,7 +56,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
             }
         }
         differs = true;
-        // Folders are compared file by file, each with the command that would compare it.
+        // As when `diff` compares directories, each file's diff is preceded by its command line.
         let [left, right] = &sides;
         context.out(format!("diff -u -N {left} {right}\n")).await?;
         let words: [ByteString; 5] =
@@ -85,7 +86,7 @@ fn shown(context: &Context, mut object: Value) -> String {
     yaml::write(&object)
 }
 
-/// What the server would make of the file.
+/// The object as the server would store it after applying the manifest.
 async fn merged(
     context: &Context,
     writer: &Writer<'_>,
@@ -101,7 +102,7 @@ async fn merged(
     let annotation = live["metadata"]["annotations"][LAST_APPLIED].as_str();
     let original = annotation.and_then(|text| serde_json::from_str(text).ok());
     let original: Value = original.unwrap_or_else(|| serde_json::json!({}));
-    // The annotation itself is no difference.
+    // The last-applied annotation itself must not show up in the diff.
     let mut modified = target.object.clone();
     save_config(&mut modified);
     *at(&mut modified, &["metadata", "annotations", LAST_APPLIED]) =
@@ -123,7 +124,7 @@ async fn merged(
     }
 }
 
-/// Errors of `diff` have a status of their own, as 1 says that there are differences.
+/// Exits with status 2 on errors, because 1 means that there are differences.
 pub(super) async fn command(context: &Context) -> Outcome {
     match run(context).await {
         Err(Failure::Silent(status)) => Err(Failure::Silent(status)),

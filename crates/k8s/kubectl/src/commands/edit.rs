@@ -1,5 +1,6 @@
-//! `kubectl edit`: the object as YAML in an editor, and back as a patch. `KUBE_EDITOR` and `EDITOR` name a program;
-//! without them it is the lab's own editor. Left out: `apply edit-last-applied`, `-o`'s formats beside YAML.
+//! `kubectl edit`: opens the object as YAML in an editor and sends the changes as a patch. Uses
+//! `KUBE_EDITOR` or `EDITOR`, or else the lab's built-in editor. Left out: `apply
+//! edit-last-applied`, and `-o` formats other than YAML.
 
 use apimachinery::{Value, kinds, patch, strategic, yaml};
 use posix::ByteString;
@@ -111,7 +112,7 @@ async fn send(context: &Context, writer: &Writer<'_>, target: &Target, edited: &
     Printer::new(context, "edited").await?.print(context, &object).await
 }
 
-/// What went wrong, as a comment for the next try. Only an invalid object has one.
+/// The error as a YAML comment for the next attempt. Only validation errors produce one.
 async fn told(
     context: &Context,
     file: &File<'_>,
@@ -164,7 +165,7 @@ fn without_managers(object: &Value) -> Value {
     object
 }
 
-/// Without comments.
+/// Removes comment lines.
 fn stripped(text: &str) -> String {
     text.split_inclusive('\n').filter(|line| !line.trim_start().starts_with('#')).collect()
 }

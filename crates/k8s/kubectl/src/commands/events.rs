@@ -1,4 +1,4 @@
-//! `kubectl events`: what has happened, the latest last (`pkg/cmd/events`).
+//! `kubectl events` (`pkg/cmd/events`): lists events, oldest first.
 
 use apimachinery::Value;
 use apimachinery::age::{human, parse_time};
@@ -98,7 +98,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
     context.out(columns.align(&(head + &rows))).await
 }
 
-/// When it was seen last.
+/// The time at which the event was last observed.
 fn last(event: &Value) -> &Value {
     [&event["series"]["lastObservedTime"], &event["lastTimestamp"]]
         .into_iter()

@@ -1,5 +1,6 @@
-//! `kubectl exec` and `kubectl attach`: the streams of a container, as messages of `v5.channel.k8s.io`. The first byte
-//! of each is its channel. Left out: the frames of WebSocket itself, sizes of terminals, keys that detach.
+//! `kubectl exec` and `kubectl attach`: a container's streams over the `v5.channel.k8s.io`
+//! protocol, in which each message's first byte is its channel. Left out: WebSocket framing,
+//! terminal resizing, detach keys.
 
 use std::pin::pin;
 use std::task::Poll;
@@ -17,7 +18,7 @@ pub(super) const STDIN: u8 = 0;
 pub(super) const STDOUT: u8 = 1;
 pub(super) const STDERR: u8 = 2;
 pub(super) const ERROR: u8 = 3;
-/// What follows is the channel that ends.
+/// The next byte is the channel to close.
 pub(super) const CLOSE: u8 = 255;
 pub(super) const LOST: &str = "error reading from error stream: next reader: websocket: close 1006 (abnormal \
                                closure): unexpected EOF";
@@ -90,7 +91,7 @@ async fn join(context: &Context, verb: &str) -> Outcome {
         ("stdout", "true"),
         ("tty", yes(is_terminal)),
     ]);
-    // Words without a letter count as well.
+    // Empty arguments must be sent too.
     let command = context.dashed.iter().map(|word| format!("command={}&", escaped(word)));
     let command: String = command.collect();
     let request = Request::get(format!("{}/{verb}?{command}{}", pod.path(), &query[1..]));
@@ -107,7 +108,7 @@ async fn join(context: &Context, verb: &str) -> Outcome {
     .await
 }
 
-/// Never ends by itself: the command does not end with its input.
+/// Forwards stdin. Never returns, because the end of input does not end the command.
 async fn write(context: &Context, stream: &dyn Stream, takes_stdin: bool) {
     if takes_stdin {
         let mut input = context.process.stdin();
@@ -138,7 +139,7 @@ async fn read(context: &Context, stream: &dyn Stream) -> Outcome {
     }
 }
 
-/// The status that the server sends last.
+/// Handles the server's final status message.
 pub(super) async fn end(context: &Context, status: &[u8]) -> Outcome {
     const UNKNOWN: &str = "error stream protocol error: unknown error";
     let status: Value = serde_json::from_slice(status).unwrap_or_default();

@@ -1,4 +1,5 @@
-//! `kubectl get`: tables that the server makes, or the objects themselves. Watching is [`super::watch`]'s.
+//! `kubectl get`: prints server-side tables or the objects themselves. Watching is in
+//! [`super::watch`].
 
 use apimachinery::Value;
 use serde_json::json;
@@ -13,7 +14,7 @@ use crate::requested::{self, Requested, Rules, Target, find};
 
 const RULES: Rules = Rules { kind_is_enough: true, one_kind: false, validates: false };
 
-/// The output is for people, not for programs.
+/// Whether the output is a human-readable table.
 pub(super) fn is_table(context: &Context) -> bool {
     let flags = &context.flags;
     let output = flags.text("output");
@@ -53,7 +54,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
     }
 }
 
-/// Flags that do not go together.
+/// Rejects conflicting and unimplemented flags.
 fn check(context: &Context) -> Outcome {
     let flags = &context.flags;
     let output = flags.text("output");
@@ -118,7 +119,7 @@ async fn tables(context: &Context) -> Outcome {
     all(failures)
 }
 
-/// Tables in the order in which they were asked for, those of one kind as one.
+/// Fetches tables in request order, merging consecutive ones of the same resource.
 async fn rows(
     context: &Context,
     requested: Requested,
@@ -183,7 +184,7 @@ async fn rows(
     Ok((all_rows, failures))
 }
 
-/// The objects themselves: one, or a list of several.
+/// Prints a single object, or a `List` of several.
 async fn objects(context: &Context) -> Outcome {
     let mut found = find(context, RULES, true).await?;
     if context.flags.bool("ignore-not-found") {

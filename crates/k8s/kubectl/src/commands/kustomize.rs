@@ -1,4 +1,4 @@
-//! `kubectl kustomize`: prints what a folder with a `kustomization.yaml` makes.
+//! `kubectl kustomize`: builds a directory with a `kustomization.yaml` and prints the result.
 
 use crate::context::Context;
 use crate::failure::Outcome;

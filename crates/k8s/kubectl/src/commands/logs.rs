@@ -1,4 +1,4 @@
-//! `kubectl logs`: what containers have written, of one pod or of several (`pkg/cmd/logs`).
+//! `kubectl logs` (`pkg/cmd/logs`): prints the container logs of one or more pods.
 
 use apimachinery::kinds::time;
 
@@ -10,7 +10,7 @@ use crate::requested::{Rules, Target, find_words, list};
 
 const USAGE: &str = "expected 'logs [-f] [-p] (POD | TYPE/NAME) [-c CONTAINER]'.\nPOD or TYPE/NAME is a required \
                      argument for the logs command";
-/// Of each of several pods only the end is shown.
+/// The default `--tail` when a selector is given.
 const TAIL_OF_MANY: i64 = 10;
 
 pub(super) async fn run(context: &Context) -> Outcome {
@@ -70,7 +70,7 @@ async fn follow(context: &Context, client: &Client, pod: &Target, container: &st
     skip(context, followed).await
 }
 
-/// With `--ignore-errors` a failure is told, and that is all.
+/// With `--ignore-errors`, prints a failure and continues.
 async fn skip(context: &Context, outcome: Outcome) -> Outcome {
     match outcome {
         Err(failure) if context.flags.bool("ignore-errors") => {
@@ -106,7 +106,7 @@ fn check(context: &Context, container: &str) -> Outcome {
     }
 }
 
-/// `--since-time` as the server wants it: in UTC, and to the second.
+/// `--since-time` in the server's format: UTC, whole seconds.
 fn since_time(context: &Context) -> Outcome<String> {
     match context.flags.text("since-time") {
         "" => Ok(String::new()),
@@ -174,7 +174,7 @@ async fn show(context: &Context, client: &Client, pod: &Target, container: &str)
     }
     for line in body.split_inclusive(|byte| *byte == b'\n') {
         let mut shown = prefixed(context, pod, container, line.strip_suffix(b"\n").unwrap_or(line));
-        // One that a limit has cut off has no end.
+        // A line truncated by a limit has no newline.
         if !line.ends_with(b"\n") {
             shown.pop();
         }
@@ -187,7 +187,7 @@ fn has_prefix(context: &Context) -> bool {
     context.flags.bool("prefix") || context.flags.bool("all-pods")
 }
 
-/// A line, with its end, and where it is from if anybody wants to know.
+/// The line with its newline and, if requested, a pod and container prefix.
 fn prefixed(context: &Context, pod: &Target, container: &str, line: &[u8]) -> Vec<u8> {
     let prefix = match has_prefix(context) {
         true => format!("[pod/{}/{container}] ", pod.name),

@@ -12,7 +12,7 @@ use crate::output::Printer;
 use crate::place::at;
 use crate::requested::{Rules, Target, find_local, find_words};
 
-/// What differs between the two.
+/// The differences between labels and annotations.
 struct Marks {
     /// `labels`, `annotations`
     field: &'static str,
@@ -23,7 +23,7 @@ struct Marks {
 const LABELS: Marks = Marks { field: "labels", one: "label" };
 const ANNOTATIONS: Marks = Marks { field: "annotations", one: "annotation" };
 
-/// What is to be set and what is to go.
+/// The keys to set and to remove.
 struct Changes {
     set: BTreeMap<String, String>,
     remove: Vec<String>,
@@ -67,7 +67,7 @@ async fn run(context: &Context, marks: &Marks) -> Outcome {
     all(failures)
 }
 
-/// Words up to the first pair name objects.
+/// Splits the arguments at the first `key=value` or `key-`. Those before it name objects.
 fn split(words: &[String], one: &str) -> Outcome<(Vec<String>, Vec<String>)> {
     let is_pair = |word: &str| {
         word.contains('=') && !word.starts_with('=') || word.ends_with('-') && word != "-"
@@ -114,7 +114,7 @@ fn parse(pairs: &[String], marks: &Marks) -> Outcome<Changes> {
     }
 }
 
-/// Why a text can be no label's value.
+/// The validation error for a label value, if any.
 fn wrong_value(value: &str) -> Option<String> {
     if value.len() > 63 {
         return Some("must be no more than 63 bytes".into());
@@ -256,7 +256,7 @@ fn check_overwrites(
     let mut told = Vec::new();
     for (name, value) in &changes.set {
         let other = there.get(name).and_then(Value::as_str).filter(|other| other != value);
-        // Why something changed may always be told anew.
+        // The change-cause annotation may always be overwritten.
         if let Some(other) = other.filter(|_| is_labels || name != "kubernetes.io/change-cause") {
             told.push(format!("'{name}' already has a value ({other})"));
         }

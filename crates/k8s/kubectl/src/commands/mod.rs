@@ -1,5 +1,5 @@
-//! The commands, a file for each, and the tree in which they hang. `Run::Absent` marks what kubectl has and this lab
-//! has not.
+//! The command tree, with one file per command. `Run::Absent` marks kubectl commands that are not
+//! implemented.
 
 pub(crate) mod absent;
 mod apply;
@@ -37,7 +37,7 @@ use crate::cobra::{Command, Run};
 use crate::flags;
 use crate::generate::GENERATORS;
 
-/// A program of a command, as the tree holds it.
+/// Wraps an async function as a `Run::Program`.
 macro_rules! program {
     ($run:path) => {
         crate::cobra::Run::Program(|context| Box::pin($run(context)))
@@ -47,7 +47,7 @@ pub(crate) use program;
 
 const NOTHING: flags::Groups = &[];
 
-/// What this lab has no use for, or not yet.
+/// Unimplemented top-level commands.
 const ABSENT: &[&str] = &["alpha", "completion", "debug", "kuberc", "plugin", "port-forward"];
 
 pub(crate) fn tree() -> Command {
@@ -110,7 +110,7 @@ fn apply() -> Command {
     ])
 }
 
-/// What `create` makes. A name of two words is that of a command below another one: `secret generic`.
+/// The subcommands of `create`. A two-word name such as `secret generic` is a nested subcommand.
 fn generators() -> Vec<Command> {
     let mut commands: Vec<Command> = Vec::new();
     for generator in GENERATORS {

@@ -93,7 +93,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
     all(failures)
 }
 
-/// What looks like JSON is left as it is, be it whole or not.
+/// Converts YAML to JSON. Text that starts with `{` is passed through, even if it is malformed.
 fn as_json(text: &str) -> Result<String, String> {
     if text.trim_start().starts_with('{') {
         return Ok(text.to_string());

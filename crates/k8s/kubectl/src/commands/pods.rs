@@ -1,4 +1,4 @@
-//! The pod and the container that `exec`, `attach` and `logs` are about.
+//! Selects the pod and container for `exec`, `attach` and `logs`.
 
 use apimachinery::Value;
 
@@ -60,7 +60,8 @@ pub(super) fn containers(pod: &Target) -> Vec<String> {
     [names("initContainers"), names("containers"), names("ephemeralContainers")].concat()
 }
 
-/// The container of that name. Without one it is the pod's first, or the one that an annotation names.
+/// The named container. Defaults to the one in the default-container annotation, or else the pod's
+/// first.
 pub(super) async fn container(context: &Context, pod: &Target, name: &str) -> Outcome<String> {
     let spec = &pod.object["spec"];
     let names = |field: &str, note: &str| -> Vec<String> {

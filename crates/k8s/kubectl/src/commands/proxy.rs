@@ -1,5 +1,5 @@
-//! `kubectl proxy`: the API at a port of this machine, for programs without credentials (`pkg/proxy`). Left out: static
-//! files, other addresses, prefixes and filters.
+//! `kubectl proxy` (`pkg/proxy`): serves the API on a local port for clients without credentials.
+//! Left out: static files, other addresses, prefixes and filters.
 
 use std::task::Poll;
 
@@ -11,7 +11,7 @@ use crate::client::{Client, Request};
 use crate::context::Context;
 use crate::failure::{Failure, Outcome};
 
-/// Flags that would change what is served.
+/// Unimplemented flags, rejected because they would change the proxy's behaviour.
 const ABSENT: [&str; 8] = [
     "www",
     "address",
@@ -96,7 +96,7 @@ async fn unanswered(context: &Context, failure: &Failure) -> Response {
         other => other.text(),
     };
     let text = format!("Error while proxying request: {why}");
-    // Nobody may listen any more; the answer is due all the same.
+    // Respond even if stderr has been closed.
     let _ = context.log('E', "proxy_server.go:147", &text).await;
     let headers = vec![Header::new("Content-Type", "text/plain; charset=utf-8")];
     Response { status: 500, headers, body: format!("{why}\n").into() }

@@ -1,5 +1,5 @@
-//! `--raw` of `get`, `create`, `replace` and `delete` (`pkg/rawhttp`): a file's bytes go to a path as they are, and
-//! the answer is printed as it is.
+//! `--raw` for `get`, `create`, `replace` and `delete` (`pkg/rawhttp`): sends a file's bytes to a
+//! path and prints the response, both unmodified.
 
 use crate::client::Request;
 use crate::context::Context;
@@ -9,7 +9,7 @@ pub(super) fn is_asked(context: &Context) -> bool {
     !context.flags.text("raw").is_empty()
 }
 
-/// The path that is asked for.
+/// The validated `--raw` path.
 fn target(context: &Context) -> Outcome<&str> {
     if !context.flags.text("output").is_empty() {
         return Err(excludes("--output"));
@@ -51,7 +51,7 @@ pub(super) async fn get(context: &Context) -> Outcome {
     Ok(())
 }
 
-/// With the file of `-f` for a body; only a deletion does without one.
+/// Sends the `-f` file as the body. Only `DELETE` may omit it.
 pub(super) async fn send(context: &Context, method: &'static str) -> Outcome {
     let files = context.flags.slice("filename");
     if files.len() > 1 || files.is_empty() && method != "DELETE" {

@@ -1,4 +1,5 @@
-//! What a server is and has: `api-resources`, `api-versions`, `cluster-info`, `auth can-i`, `auth whoami`.
+//! Commands that query the server itself: `api-resources`, `api-versions`, `cluster-info`, `auth
+//! can-i`, `auth whoami`.
 
 use golang::tabwriter::Columns;
 use serde_json::json;

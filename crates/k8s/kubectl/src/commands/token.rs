@@ -1,4 +1,4 @@
-//! `kubectl create token`: a token for a service account, which only the server can write.
+//! `kubectl create token`: requests a service account token from the server.
 
 use serde_json::json;
 

@@ -1,5 +1,5 @@
-//! `kubectl top`: what nodes and pods use, if the server has somebody who measures it. Left out: `--containers`,
-//! `--sum`, `--show-swap`, pods of a field selector.
+//! `kubectl top`: CPU and memory usage of nodes and pods, if the server has the metrics API. Left
+//! out: `--containers`, `--sum`, `--show-swap`, `--field-selector`.
 
 use apimachinery::Value;
 use golang::tabwriter::Columns;
@@ -67,7 +67,7 @@ fn head(context: &Context, names: &str) -> String {
     if context.flags.bool("no-headers") { String::new() } else { names.into() }
 }
 
-/// What the metrics API says, by name or as `--sort-by` has it.
+/// The metrics API's items, sorted by name or by `--sort-by`.
 async fn measured(context: &Context, kind: &str, scope: &str) -> Outcome<Vec<Value>> {
     let flags = &context.flags;
     let sort_by = flags.text("sort-by");
@@ -112,7 +112,7 @@ fn amount(value: &Value) -> Option<Quantity> {
     Quantity::parse(value.as_str()?).ok()
 }
 
-/// Cores and memory, added up.
+/// Total CPU and memory usage, formatted.
 fn usage(uses: &[&Value]) -> (String, String) {
     let sum = |resource: &str| {
         let amounts = uses.iter().filter_map(|usage| amount(&usage[resource]));

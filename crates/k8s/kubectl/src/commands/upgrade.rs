@@ -1,5 +1,5 @@
-//! What `apply --server-side` does for an object that `apply` has managed before: the fields that it owns become the
-//! new manager's (`client-go/util/csaupgrade`). What goes wrong here is only a warning.
+//! Migrates an object from client-side to server-side apply by moving its fields to the new manager
+//! (`client-go/util/csaupgrade`). Failures are only warnings.
 
 use apimachinery::Value;
 use serde_json::json;
@@ -10,10 +10,10 @@ use crate::failure::{Failure, Outcome};
 use crate::requested::Target;
 
 const TRIES: u32 = 5;
-/// Owns nothing but the annotation of `apply`.
+/// The field manager that owns only the last-applied annotation.
 const KEEPER: &str = "kubectl-last-applied";
 
-/// The object after it, or none if there was nothing to do.
+/// Returns the migrated object, or `None` if no migration was needed.
 pub(super) async fn upgrade(
     context: &Context,
     writer: &Writer<'_>,
@@ -54,7 +54,7 @@ pub(super) async fn upgrade(
     }
 }
 
-/// Those who own the annotation by an operation.
+/// The managers that own the last-applied annotation through `operation`.
 fn owners<'o>(object: &'o Value, operation: &str) -> Vec<&'o str> {
     let owns = |entry: &&Value| {
         let annotations = &entry["fieldsV1"]["f:metadata"]["f:annotations"];
@@ -64,7 +64,7 @@ fn owners<'o>(object: &'o Value, operation: &str) -> Vec<&'o str> {
     entries.filter(owns).filter_map(|entry| entry["manager"].as_str()).collect()
 }
 
-/// Somebody has to own the annotation, or it would go.
+/// Gives the last-applied annotation an owner so that the server does not remove it.
 async fn keep(writer: &Writer<'_>, target: &Target, object: &Value) -> Outcome<Option<Value>> {
     let annotation = &object["metadata"]["annotations"][LAST_APPLIED];
     let is_default = writer.manager == "kubectl";
@@ -110,7 +110,7 @@ async fn migrate(writer: &Writer<'_>, target: &Target, object: &Value) -> Outcom
     Ok(false)
 }
 
-/// What an old manager owns by updates becomes the new one's by apply.
+/// Transfers the old manager's `Update` fields to the new manager's `Apply` entry.
 fn adopt(entries: &mut Vec<Value>, old: &str, new: &str) {
     let is = |entry: &Value, name: &str, operation: &str| {
         let is_whole = entry["subresource"].as_str().is_none_or(str::is_empty);

@@ -1,4 +1,4 @@
-//! `kubectl version`: this one's, then the server's.
+//! `kubectl version`: prints the client and server versions.
 
 use apimachinery::Value;
 use serde_json::json;
@@ -34,7 +34,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
         return Err(r#"--output must be 'yaml' or 'json'"#.into());
     }
     let mut versions = json!({"clientVersion": client(), "kustomizeVersion": KUSTOMIZE});
-    // What was found out is told even if the server says nothing.
+    // Print the client version even if the server is unreachable.
     let mut failure = None;
     if !context.flags.bool("client") {
         match server(context).await {

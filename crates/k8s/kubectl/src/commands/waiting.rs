@@ -1,4 +1,4 @@
-//! Waits for something to become of an object: what is there first, then what happens to it.
+//! Waits for a condition on an object: gets its current state, then watches it.
 
 use apimachinery::Value;
 
@@ -7,18 +7,19 @@ use crate::context::Context;
 use crate::failure::Outcome;
 use crate::requested::Target;
 
-/// An hour's number of them; kubectl waits a week where it is not told how long.
+/// kubectl waits one week (168 hours) if no timeout is given.
 const WEEK_US: u64 = 168 * 3_600 * 1_000_000;
 
-/// How an object is looked at: it, or None once it is gone. None for an answer goes on waiting.
+/// A condition check. Receives the object, or `None` once it is deleted, and returns `None` to keep
+/// waiting.
 pub(super) type Look<'l> = &'l dyn Fn(Option<&Value>) -> Outcome<Option<()>>;
 
-/// A duration of a flag; zero or less is a week.
+/// Converts a timeout flag. Zero or less means one week.
 pub(super) fn limit_us(ns: i64) -> u64 {
     u64::try_from(ns / 1_000).ok().filter(|us| *us > 0).unwrap_or(WEEK_US)
 }
 
-/// A future's value, unless it takes too long.
+/// Awaits a future, or returns `None` on timeout.
 pub(super) async fn within<T>(
     context: &Context,
     limit_us: u64,
@@ -34,13 +35,13 @@ pub(super) async fn within<T>(
     .await
 }
 
-/// The error for what has not come in time.
+/// The timeout error.
 pub(super) fn timed_out(target: &Target) -> Failure {
     let (resource, name) = (&target.resource.name, &target.name);
     Failure::Text(format!("timed out waiting for the condition on {resource}/{name}"))
 }
 
-/// Waits until a look is satisfied.
+/// Waits until `look` is satisfied or the deadline passes.
 pub(super) async fn until(
     context: &Context,
     target: &Target,
@@ -91,7 +92,7 @@ async fn follow(context: &Context, target: &Target, look: Look<'_>) -> Outcome {
                 return Ok(());
             }
         }
-        // A watch that ended is begun anew, but not at once.
+        // Restart a watch that ended, after a short delay.
         context.process.kernel.sleep_us(100_000).await;
     }
 }

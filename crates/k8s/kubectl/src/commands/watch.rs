@@ -1,4 +1,4 @@
-//! `kubectl get --watch`: what there is, then what happens to it, until somebody ends it.
+//! `kubectl get --watch`: prints the current objects, then their changes until interrupted.
 
 use apimachinery::Value;
 use serde_json::json;
@@ -13,7 +13,7 @@ use crate::requested::{Requested, Rules, pages, requested};
 
 const RULES: Rules = Rules { kind_is_enough: true, one_kind: true, validates: false };
 
-/// Events as a table's rows or as `-o` wants them.
+/// Prints events as table rows or in the `-o` format.
 enum Output {
     Table(table::Printer),
     Objects(Printer),
@@ -102,7 +102,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
     ];
     let request = Request::get(format!("{}{}", resource.path(scope), query(&pairs)));
     let mut lines = client.watch(shape(request).about(resource.full_name())).await?;
-    // A watch of one object begins with what it is, which has been shown.
+    // A single-object watch starts with the current state, which has already been printed.
     let mut is_known = name.is_some();
     while let Some(line) = lines.next().await {
         let Ok(mut event) = serde_json::from_slice::<Value>(&line) else { continue };

@@ -1,4 +1,5 @@
-//! How changes reach the server: cli-runtime's `resource.Helper`, with the flags that all of them share.
+//! Sends changes to the server, after cli-runtime's `resource.Helper`, and handles the flags common
+//! to all writing commands.
 
 use apimachinery::Value;
 use proto::http::Header;
@@ -9,7 +10,7 @@ use crate::failure::{Failure, Outcome};
 use crate::place::at;
 use crate::requested::Target;
 
-/// How a patch says what it changes.
+/// The patch type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Patch {
     Json,
@@ -29,7 +30,7 @@ impl Patch {
     }
 }
 
-/// The flags of a command that changes something.
+/// The common options of a command that writes objects.
 pub(super) struct Writer<'c> {
     context: &'c Context,
     pub(super) dry_run: DryRun,
@@ -52,7 +53,7 @@ impl<'c> Writer<'c> {
         Ok(Writer { context, dry_run, manager, validation, subresource })
     }
 
-    /// The same as somebody else.
+    /// A copy that uses another field manager.
     pub(super) fn managed_by(&self, name: &str) -> Writer<'c> {
         Writer { manager: name.into(), ..*self }
     }
@@ -98,7 +99,7 @@ impl<'c> Writer<'c> {
         self.context.client().await?.object(request).await
     }
 
-    /// Without a version of its own, an object takes the place of whatever is there.
+    /// An object without a `resourceVersion` unconditionally replaces the live one.
     pub(super) async fn replace(&self, target: &Target) -> Outcome<Value> {
         let mut object = target.object.clone();
         if object["metadata"]["resourceVersion"].as_str().is_none_or(str::is_empty) {
@@ -133,7 +134,7 @@ impl<'c> Writer<'c> {
     }
 }
 
-/// `--validate` as the server is to take it.
+/// Maps `--validate` to the server's `fieldValidation` parameter.
 pub(super) fn validation(context: &Context) -> Outcome<&'static str> {
     let given = context.flags.text("validate");
     match golang::number::parse_bool(given) {
@@ -153,13 +154,14 @@ pub(super) fn validation(context: &Context) -> Outcome<&'static str> {
 
 pub(crate) const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 
-/// Keeps what an object was made of in its own annotation, for a later `apply`.
+/// Stores the object in its last-applied annotation, for a later `apply`.
 pub(crate) fn save_config(object: &mut Value) {
     let text = last_applied(object);
     *at(object, &["metadata", "annotations", LAST_APPLIED]) = text.into();
 }
 
-/// An object as its annotation keeps it: without that annotation, on one line.
+/// The value of the last-applied annotation: the object as one line of JSON, without that
+/// annotation.
 pub(super) fn last_applied(object: &Value) -> String {
     let mut object = object.clone();
     let annotations = at(&mut object, &["metadata", "annotations"]);

@@ -1,5 +1,4 @@
-//! Finding objects and patching them: what `rollout`, `set` and the commands about nodes have in common
-//! (`set.CalculatePatches`).
+//! Finds and patches objects for `rollout`, `set` and the node commands (`set.CalculatePatches`).
 
 use apimachinery::{Value, kinds, strategic};
 use proto::http::Header;
@@ -14,7 +13,7 @@ use crate::requested::{Rules, Target, find_local, find_words};
 const LOCAL: &str = "error: you must specify resources by --filename when --local is set.\n\
                      Example resource specifications include:\n   '-f rsrc.yaml'\n   '--filename=rsrc.json'";
 
-/// The objects that words name, as the server has them; with `--local`, as their files have them.
+/// Fetches the objects that the arguments name, or reads them from files with `--local`.
 pub(super) async fn find(context: &Context, words: &[String]) -> Outcome<Vec<Target>> {
     let found = if context.flags.bool("local") {
         if !words.is_empty() {
@@ -29,7 +28,7 @@ pub(super) async fn find(context: &Context, words: &[String]) -> Outcome<Vec<Tar
     Ok(found.targets)
 }
 
-/// Sends what changed of an object, and gives back what the server made of it.
+/// Sends the changes as a patch and returns the server's updated object.
 pub(super) async fn send(
     context: &Context,
     target: &Target,
@@ -52,10 +51,11 @@ pub(super) async fn send(
     context.client().await?.object(request.about(target.about())).await
 }
 
-/// What becomes of an object: another one, or a reason why not.
+/// Modifies an object in place, or fails.
 pub(super) type Edit<'a> = dyn Fn(&mut Value) -> Result<(), Failure> + 'a;
 
-/// Edits objects one by one, sends what changed, and says so. `refused` stands before the server's no.
+/// Edits each object, sends the patch and prints the result. `refused` prefixes errors from the
+/// server.
 pub(super) async fn edit(
     context: &Context,
     targets: Vec<Target>,
@@ -75,7 +75,7 @@ pub(super) async fn edit(
     for target in targets {
         let mut changed = target.object.clone();
         if let Err(failure) = edit(&mut changed) {
-            // What is wrong with a whole object names it, except for selectors.
+            // Prefix errors about a whole object with its name, except for `set selector`.
             let text = failure.text();
             let is_told = done == "selector updated"
                 || text.starts_with("error: ")
@@ -104,7 +104,7 @@ pub(super) async fn edit(
     all(failures)
 }
 
-/// Where an object keeps what its pods are made of.
+/// The pod spec of a pod or workload.
 pub(super) fn pod_spec(object: &mut Value) -> Result<&mut Value, Failure> {
     let path: &[&str] = match object["kind"].as_str().unwrap_or_default() {
         "Pod" => &["spec"],

@@ -1,4 +1,4 @@
-//! `kubectl describe`: finds the objects, by the beginning of a name too.
+//! `kubectl describe`: finds the objects to describe, also by name prefix.
 
 use crate::context::Context;
 use crate::describe::Describer;

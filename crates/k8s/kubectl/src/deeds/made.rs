@@ -1,4 +1,5 @@
-//! `run`, `expose` and `autoscale`: objects from flags, two of them for objects that are there.
+//! `run`, `expose` and `autoscale`: generate objects from flags, the last two for an existing
+//! object.
 
 use apimachinery::Value;
 
@@ -12,7 +13,7 @@ use crate::generate::{Asked, RUN, autoscale as scaler, expose as service};
 use crate::output::Printer;
 use crate::requested::{MISSING, Target};
 
-/// What a command line gives a generator.
+/// Calls a generator with the command line's arguments and flags.
 async fn make<T>(
     context: &Context,
     make: impl FnOnce(&Asked<'_>) -> Result<T, String>,
@@ -24,13 +25,13 @@ async fn make<T>(
         dashed: &context.dashed,
         flags: &context.flags,
         files: &files,
-        // That of a context stands in no manifest.
+        // The context's default namespace is not written into the manifest.
         namespace: is_explicit.then_some(&namespace),
     };
     Ok(make(&asked)?)
 }
 
-/// Sends an object, unless this is only for show, and prints it. `done` is what has been done then.
+/// Creates the object, unless this is a client dry run, and prints it.
 async fn add(context: &Context, mut object: Value, printer: &Printer, dry_run: DryRun) -> Outcome {
     context.record(&mut object);
     if dry_run != DryRun::Client {
@@ -60,7 +61,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
     Ok(())
 }
 
-/// The objects that the words name, whatever `--selector` says.
+/// The objects that the arguments name, ignoring `--selector`.
 async fn named(context: &Context) -> Outcome<Vec<Target>> {
     let client = context.client().await?;
     let (namespace, _) = context.namespace()?;
@@ -89,7 +90,7 @@ pub(super) async fn expose(context: &Context) -> Outcome {
     let printer = Printer::new(context, &format!("exposed{}", dry_run.suffix())).await?.typed();
     let targets = match context.flags.text("selector") {
         "" => find(context, &context.words).await?,
-        // That is the service's selector, and none for objects.
+        // Here `--selector` is the new service's selector and does not filter objects.
         _ => named(context).await?,
     };
     for target in targets {

@@ -1,7 +1,8 @@
-//! Commands that compute something about objects that are there: `run`, `expose`, `autoscale`, `describe`, `rollout`,
-//! `set`, `taint`, `cordon`, `uncordon` and `drain`. [`commands`] are their places in the tree of all commands.
+//! Commands with kind-specific logic: `run`, `expose`, `autoscale`, `describe`, `rollout`, `set`,
+//! `taint`, `cordon`, `uncordon` and `drain`. [`commands`] returns their entries in the command
+//! tree.
 //!
-//! Left out: `set subject`, and attaching to what `run` started.
+//! Left out: `set subject`, and attaching to the pod that `run` started.
 
 mod change;
 mod described;
@@ -19,7 +20,7 @@ use crate::flags::{self, Groups};
 use crate::generate::{RUN, autoscale, expose};
 use golang::pflag::Spec;
 
-/// Shared flags and a command's own.
+/// Appends a command's own flags to the shared ones.
 const fn with<const COUNT: usize>(
     shared: Groups,
     own: &'static [Spec],

@@ -1,6 +1,6 @@
-//! `cordon`, `uncordon` and `drain`: a node that gets no more pods, and one that is rid of them.
+//! `cordon`, `uncordon` and `drain`: mark a node unschedulable and evict its pods.
 //!
-//! Left out: evicting several pods at the same time; here one follows the other.
+//! Left out: concurrent eviction. Pods are evicted one at a time.
 
 use apimachinery::Value;
 use serde_json::json;
@@ -102,7 +102,8 @@ pub(super) async fn drain(context: &Context) -> Outcome {
         return Ok(());
     }
     context.err(format!("There are pending nodes to be drained:\n{left}")).await?;
-    // All of this is an error of several, even if there is one, and those have no `error: ` before them.
+    // kubectl reports an aggregate error even for a single failure, and aggregates have no `error:
+    // ` prefix.
     let failures = match &mut failures[..] {
         [Failure::Many(inner)] => std::mem::take(inner),
         _ => failures,
@@ -112,11 +113,11 @@ pub(super) async fn drain(context: &Context) -> Outcome {
     Err(Failure::Silent(1))
 }
 
-/// What is to become of a pod.
+/// The drain decision for a pod.
 #[derive(Debug, PartialEq)]
 enum Fate {
     Goes,
-    /// Goes, and people are told why that may matter.
+    /// Removed, with a warning.
     GoesWith(&'static str),
     Stays,
     StaysWith(&'static str),
@@ -175,7 +176,7 @@ async fn empty(context: &Context, node: &Target, dry_run: DryRun) -> Outcome {
     Ok(())
 }
 
-/// Otherwise pods are deleted, and nobody asks their disruption budget.
+/// Whether to use the eviction API. Otherwise pods are deleted, which bypasses disruption budgets.
 async fn can_evict(context: &Context) -> Outcome<bool> {
     if context.flags.bool("disable-eviction") {
         return Ok(false);
@@ -238,7 +239,7 @@ async fn fate(context: &Context, pod: &Value, now_s: i64) -> Fate {
         let why = "Pods with local storage (use --delete-emptydir-data to override)";
         return Fate::Prevents(why.into());
     }
-    // The last judge's word counts.
+    // The last filter decides the outcome.
     match (owner.is_none() && !has_ended, flags.bool("force")) {
         (true, true) => Fate::GoesWith("deleting Pods that declare no controller"),
         (true, false) => {
@@ -286,7 +287,7 @@ async fn remove(context: &Context, pod: &Value, dry_run: DryRun, evicts: bool) -
     }
 }
 
-/// Until the pod is gone, or another one has its name.
+/// Waits until the pod is deleted or replaced by one with the same name.
 async fn wait(context: &Context, pod: &Value, done: &str) -> Outcome {
     let full = name(pod);
     let (namespace, name) = full.split_once('/').unwrap_or(("", &full));

@@ -1,4 +1,5 @@
-//! What `rollout status` says about deployments, daemon sets and stateful sets (`polymorphichelpers`).
+//! The `rollout status` messages for deployments, daemon sets and stateful sets
+//! (`polymorphichelpers`).
 
 use apimachinery::Value;
 
@@ -12,7 +13,7 @@ fn int(value: &Value) -> i64 {
     value.as_i64().unwrap_or_default()
 }
 
-/// How far a rollout is, and whether it is over.
+/// A rollout's status message, and whether the rollout is complete.
 pub(super) fn progress(object: &Value, revision: i64) -> Result<(String, bool), String> {
     let (metadata, spec, status) = (&object["metadata"], &object["spec"], &object["status"]);
     let name = text(&metadata["name"]);
@@ -121,7 +122,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn stateful_sets_tell_how_far_they_are() {
+    fn stateful_sets_report_rollout_progress() {
         let mut set = json!({
             "kind": "StatefulSet",
             "metadata": {"name": "db", "generation": 2},

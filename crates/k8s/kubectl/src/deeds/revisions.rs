@@ -1,5 +1,5 @@
-//! What an object's pods were made of before: replica sets of deployments, and the `ControllerRevision`s of daemon sets
-//! and stateful sets, which are patches.
+//! Rollout history: the replica sets of a deployment, or the `ControllerRevision`s (stored as
+//! patches) of a daemon set or stateful set.
 
 use std::collections::BTreeMap;
 
@@ -14,11 +14,11 @@ const REVISION: &str = "deployment.kubernetes.io/revision";
 pub(super) const CAUSE: &str = "kubernetes.io/change-cause";
 
 pub(super) struct Revision {
-    /// Has the template of then: a replica set, or the object itself as it was.
+    /// Holds this revision's pod template: a replica set, or the workload at that revision.
     pub(super) object: Value,
-    /// Empty if nobody gave one.
+    /// The change cause. Empty if there is none.
     pub(super) cause: String,
-    /// What makes the object what it was, if that is what is kept.
+    /// The patch that restores this revision, for a `ControllerRevision`.
     pub(super) patch: Option<Value>,
 }
 
@@ -26,7 +26,7 @@ fn cause(object: &Value) -> String {
     object["metadata"]["annotations"][CAUSE].as_str().unwrap_or_default().into()
 }
 
-/// By their numbers.
+/// An object's revisions, by revision number.
 pub(super) async fn revisions(
     context: &Context,
     target: &Target,

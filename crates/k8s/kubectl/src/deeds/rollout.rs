@@ -1,4 +1,4 @@
-//! `kubectl rollout`: what became of a change of a deployment, and the way back.
+//! `kubectl rollout`: inspects, controls and undoes a workload's rollouts.
 
 use std::pin::pin;
 use std::task::Poll;
@@ -37,12 +37,12 @@ fn text(value: &Value) -> &str {
     value.as_str().unwrap_or_default()
 }
 
-/// `deployments.apps "web"` before what is wrong with it.
+/// An error prefixed with the object, such as `deployments.apps "web"`.
 fn about(target: &Target, why: &str) -> Failure {
     Failure::Text(format!("error: {} \"{}\" {why}", target.resource.full_name(), target.name))
 }
 
-/// A template without alignment, as `rollout` shows it.
+/// Describes a pod template with unaligned tabs, as `rollout` prints it.
 fn shown(of: &Value) -> String {
     let mut page = Page::default();
     template(&mut page, of);
@@ -114,7 +114,7 @@ pub(super) async fn undo(context: &Context) -> Outcome {
     Ok(())
 }
 
-/// Gives an object the template of an earlier revision; the text says what came of it.
+/// Restores the pod template of an earlier revision. Returns the result message.
 async fn roll_back(
     context: &Context,
     target: &Target,
@@ -125,7 +125,7 @@ async fn roll_back(
     let missing = || Failure::Text(format!("unable to find specified revision {to} in history"));
     let is_deployment = target.resource.kind == "Deployment";
     let Revision { object: mut set, patch, .. } = if to == 0 {
-        // The last one is the present.
+        // The last revision is the current one.
         revisions.pop_last();
         let last = revisions.pop_last().map(|(_, one)| one);
         last.ok_or_else(|| match is_deployment {
@@ -155,7 +155,7 @@ async fn roll_back(
     {
         labels.remove("pod-template-hash");
     }
-    // The deployment keeps what is its own.
+    // These annotations belong to the deployment and are not taken from the replica set.
     let is_own = |name: &str| {
         [LAST_APPLIED, "deprecated.deployment.rollback.to"].contains(&name)
             || name.starts_with("deployment.kubernetes.io/")
@@ -277,7 +277,7 @@ pub(super) async fn status(context: &Context) -> Outcome {
     Ok(())
 }
 
-/// Tells every change until the rollout is over, or `--timeout` is.
+/// Prints each status change until the rollout completes or `--timeout` expires.
 async fn follow(context: &Context, target: &Target, revision: i64) -> Outcome {
     let name = format!("metadata.name={}", target.name);
     let query = query(&[

@@ -1,4 +1,4 @@
-//! `kubectl set`: single fields of objects that make pods, on the server or in a file (`--local`).
+//! `kubectl set`: changes individual fields of workloads, on the server or in a file (`--local`).
 //!
 //! Left out: `set env --resolve` and variables from standard input.
 
@@ -17,7 +17,7 @@ use crate::place::at;
 const NO_RESOURCE: &str =
     "one or more resources must be specified as <resource> <name> or <resource>/<name>";
 
-/// Words before the first change, and the changes.
+/// Splits the arguments into resources and changes.
 fn parted<'w>(words: &'w [String], what: &str) -> Result<(&'w [String], &'w [String]), String> {
     let is_pair = |word: &String| {
         word.find('=').is_some_and(|at| at > 0) || (word.ends_with('-') && word != "-")
@@ -30,7 +30,7 @@ fn parted<'w>(words: &'w [String], what: &str) -> Result<(&'w [String], &'w [Str
     }
 }
 
-/// Containers of both kinds whose names fit, where `*` stands for anything.
+/// The containers and init containers whose names satisfy `fits`.
 fn containers(spec: &mut Value, fits: impl Fn(&str) -> bool) -> Vec<&mut Value> {
     let mut found = Vec::new();
     if let Some(spec) = spec.as_object_mut() {
@@ -322,7 +322,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_fit_patterns() {
+    fn names_match_wildcard_patterns() {
         for (name, pattern, expected) in [
             ("web", "*", true),
             ("web", "w*", true),

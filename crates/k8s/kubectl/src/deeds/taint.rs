@@ -1,4 +1,4 @@
-//! `kubectl taint`: marks on nodes that keep pods away.
+//! `kubectl taint`: adds and removes node taints.
 
 use apimachinery::Value;
 use apimachinery::selector::names;
@@ -11,7 +11,7 @@ use crate::failure::{Failure, Outcome, all};
 use crate::output::Printer;
 use crate::requested::{Target, list};
 
-/// What to add and what to take away.
+/// The taints to add and to remove.
 #[derive(Debug, Default, PartialEq)]
 struct Changes {
     add: Vec<Value>,
@@ -64,7 +64,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
     for target in targets {
         let mut changed = target.object.clone();
         let done = changes.apply(&mut changed, context.flags.bool("overwrite"))?;
-        // The real one forgets to say that this was a dry run.
+        // Like the real kubectl, print no dry-run suffix.
         let printer = Printer::new(context, done).await?.typed();
         if dry_run != DryRun::Client {
             changed = send(context, &target, &changed, dry_run).await?;
@@ -148,7 +148,7 @@ impl Changes {
         }
     }
 
-    /// Changes a node, and says what that is called.
+    /// Updates a node's taints and returns the verb to print.
     fn apply(&self, node: &mut Value, overwrites: bool) -> Outcome<&'static str> {
         let old = node["spec"]["taints"].as_array().cloned().unwrap_or_default();
         let is_old = |new: &&Value| old.iter().any(|old| is_same(old, new));
@@ -206,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn taints_come_and_go() {
+    fn taints_are_added_and_removed() {
         let mut node = json!({"metadata": {"name": "a"}, "spec": {}});
         assert_eq!(tainted(&["wet=paint:NoSchedule"], &mut node), Ok("tainted"));
         let why = "node a already has wet taint(s) with same effect(s) and --overwrite is false";

@@ -1,4 +1,4 @@
-//! Roles, as a table of what each resource allows, and their bindings.
+//! Describes roles, as a table of verbs per resource, and role bindings.
 
 use std::collections::BTreeMap;
 
@@ -8,14 +8,14 @@ use super::config::cluster_head;
 use super::page::Page;
 use super::value::{items, text, texts};
 
-/// What a line of the table is about.
+/// The key of a table row.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Line<'a> {
     group: &'a str,
     resource: &'a str,
     name: Option<&'a str>,
     url: Option<&'a str>,
-    /// Only resources have their verbs together.
+    /// Set only for non-resource URLs, which get one row per verb.
     verb: &'a str,
 }
 
@@ -33,7 +33,7 @@ pub(super) fn role(role: &Value) -> Page {
             Some((resource, part)) => format!("{resource}.{}/{part}", line.group),
             None => format!("{}.{}", line.resource, line.group),
         };
-        // The real one sorts by Go's text of the whole rule, which begins with its verbs.
+        // The real kubectl sorts by the rule's Go string form, which starts with the verbs.
         let key = format!(
             "[{verbs}],APIGroups:[{}],Resources:[{}],{name},{url}",
             line.group, line.resource
@@ -45,7 +45,7 @@ pub(super) fn role(role: &Value) -> Page {
     page
 }
 
-/// Verbs in the order in which they are first given.
+/// Groups verbs by row, in order of first appearance.
 fn by_line(role: &Value) -> BTreeMap<Line<'_>, Vec<&str>> {
     let mut lines: BTreeMap<Line<'_>, Vec<&str>> = BTreeMap::new();
     for rule in items(&role["rules"]) {

@@ -1,4 +1,4 @@
-//! Requests for certificates, and what the server keeps about addresses.
+//! Describes certificate signing requests and the server's IP address allocation objects.
 
 use apimachinery::Value;
 use apimachinery::age::human;

@@ -1,4 +1,4 @@
-//! Config maps, secrets, service accounts, and what limits a namespace.
+//! Describes config maps, secrets, service accounts, namespaces, quotas and limit ranges.
 
 use std::collections::BTreeSet;
 
@@ -115,7 +115,7 @@ pub(super) async fn namespace(
     Ok(page)
 }
 
-/// Servers without that resource are forgiven.
+/// Maps `NotFound` to `None`, for servers that do not serve the resource.
 fn optional(list: Result<Vec<Value>, Failure>) -> Result<Option<Vec<Value>>, Failure> {
     match list {
         Ok(list) => Ok(Some(list)),
@@ -187,7 +187,7 @@ fn used(page: &mut Page, quota: &Value, level: usize) {
     for (resource, hard) in fields(&quota["status"]["hard"]) {
         let of = |amount: &Value| Quantity::parse(text(amount)).unwrap_or_default();
         let (mut used, hard) = (of(&quota["status"]["used"][resource]), of(hard));
-        // Within a namespace both stay as they are.
+        // Within a namespace's description, usage is not converted to the limit's units.
         if level == 0 {
             used = used.like(&hard);
         }

@@ -8,12 +8,12 @@ use super::resources;
 use super::time::date;
 use super::value::{fields, int, items, show, text, texts, truth};
 
-/// Where the text about a pod differs from that about a template.
+/// The differences between describing a pod and describing a template.
 pub(super) struct Setting<'a> {
-    /// The pod, which values of its own fields come from.
+    /// The pod, for resolving `fieldRef` values.
     pub(super) pod: Option<&'a Value>,
     pub(super) statuses: &'a Value,
-    /// Templates stand one level deeper, which names of containers follow by half.
+    /// The extra indent of a template. Container names get half of it.
     pub(super) space: &'a str,
 }
 
@@ -215,7 +215,7 @@ fn environment(page: &mut Page, container: &Value, pod: Option<&Value>) {
     }
 }
 
-/// A field of the pod that its containers may ask for, as far as kubectl looks it up.
+/// The value of a downward API `fieldRef`, for the fields that kubectl resolves.
 fn own_field(pod: &Value, path: &str) -> String {
     let metadata = &pod["metadata"];
     let map = |field: &str| {

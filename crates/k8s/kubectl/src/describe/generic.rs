@@ -1,4 +1,4 @@
-//! Objects that nobody wrote a description for: their fields as a tree, in words.
+//! The fallback for kinds without a describer: prints the fields as a tree with readable labels.
 
 use apimachinery::Value;
 
@@ -7,7 +7,7 @@ use super::page::Page;
 use super::related::Describer;
 use super::value::{fields, items, show};
 
-/// Fields that stand at the head already, or interest nobody.
+/// Fields to skip: those already in the header, and `managedFields`.
 const SHOWN: [&str; 5] = [
     ".metadata.managedFields",
     ".metadata.name",
@@ -50,7 +50,8 @@ fn tree(page: &mut Page, level: usize, object: &Value, path: &str) {
     }
 }
 
-/// `creationTimestamp` becomes `Creation Timestamp`; what is no plain word stays.
+/// `creationTimestamp` becomes `Creation Timestamp`. Names with characters other than letters and
+/// `-` are unchanged.
 fn words(field: &str) -> String {
     const ACRONYMS: [&str; 4] = ["API", "URL", "UID", "GUID"];
     if !field.chars().all(|c| c.is_alphabetic() || c == '-') {
@@ -64,7 +65,7 @@ fn words(field: &str) -> String {
         let is_upper =
             part.len() >= 2 && !part.chars().any(|c| c.is_alphabetic() && !c.is_uppercase());
         let next = parts.get(index).filter(|next| next.starts_with(char::is_uppercase));
-        // An acronym keeps the word behind it.
+        // An acronym stays joined to the following word.
         if let Some(next) = next.filter(|_| is_upper) {
             words.push(format!("{part}{next}"));
             index += 1;
@@ -87,7 +88,8 @@ fn words(field: &str) -> String {
     words.collect::<Vec<_>>().join(" ")
 }
 
-/// `fatih/camelcase`: runs of one kind of letters, where the last capital before small ones is theirs.
+/// Splits like `fatih/camelcase`: into runs of one case, with the last capital moving to the
+/// lower-case run that follows it.
 fn camel_parts(field: &str) -> Vec<String> {
     let kind = |c: char| (c.is_lowercase(), c.is_uppercase());
     let mut runs: Vec<String> = Vec::new();

@@ -61,7 +61,7 @@ fn deadline(page: &mut Page, spec: &Value) {
     }
 }
 
-/// About fifty letters of a list, cut behind a comma.
+/// Truncates a list at the first comma after 50 characters.
 fn some_indexes(indexes: &str) -> String {
     match indexes.get(50..).and_then(|rest| rest.find(',')) {
         _ if indexes.is_empty() => "<none>".into(),

@@ -1,5 +1,5 @@
-//! `kubectl describe`: an object and what belongs to it, for people (`pkg/describe`). A file for each family of
-//! kinds; what none of them knows is shown as a tree of its fields.
+//! `kubectl describe` (`pkg/describe`): a human-readable description of an object and related
+//! objects. There is one file per family of kinds. Other kinds are shown as a tree of fields.
 
 mod access;
 mod certificate;
@@ -30,7 +30,7 @@ pub(crate) use time::unix_s;
 pub(crate) use value::{controller, selector};
 
 impl Describer<'_> {
-    /// The text about an object that was fetched already.
+    /// Describes an object that has already been fetched.
     pub(crate) async fn describe(&self, object: &Value) -> Result<String, Failure> {
         let version = value::text(&object["apiVersion"]);
         let group = version.split_once('/').map_or("", |(group, _)| group);

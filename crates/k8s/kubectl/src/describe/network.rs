@@ -1,4 +1,4 @@
-//! Services and what stands behind them, ingresses and their classes.
+//! Describes services, endpoints, ingresses and ingress classes.
 
 use apimachinery::Value;
 
@@ -93,7 +93,7 @@ fn endpoints_of(slices: &[Value], port: &str) -> String {
         };
         for port in ports {
             for endpoint in items(&slice["endpoints"]) {
-                // Whether there are more is asked before whether this one is ready.
+                // As upstream, check the limit before readiness.
                 is_more |= shown.len() == MOST;
                 if endpoint["conditions"]["ready"] == false {
                     continue;
@@ -112,7 +112,7 @@ fn endpoints_of(slices: &[Value], port: &str) -> String {
         }
     }
     let shown = shown.join(",");
-    // Go's number can be nothing or less, too.
+    // As upstream, the count can be zero or negative.
     if is_more { format!("{shown} + {} more...", count - MOST as i64) } else { shown }
 }
 

@@ -1,4 +1,4 @@
-//! Nodes, and how much of them their pods take.
+//! Describes nodes and the resources allocated to their pods.
 //!
 //! Left out: devices (`ResourceSlice`).
 
@@ -22,7 +22,7 @@ pub(super) async fn node(describer: &Describer<'_>, node: &Value) -> Result<Page
         Err(Failure::Status(status)) if status.reason == "Forbidden" => None,
         Err(failure) => return Err(failure),
     };
-    // Some report about a node by its uid, others by its name.
+    // Some components refer to a node in events by UID, others by name.
     let mut events = describer.events(node).await;
     if let (Some(events), Some(more)) =
         (&mut events, describer.events_about("Node", metadata, name).await)
@@ -90,7 +90,7 @@ pub(super) async fn node(describer: &Describer<'_>, node: &Value) -> Result<Page
     Ok(page)
 }
 
-/// What its labels say it is for.
+/// A node's roles, from its labels.
 pub(crate) fn roles(node: &Value) -> Vec<&str> {
     let labels = fields(&node["metadata"]["labels"]).filter_map(|(key, value)| {
         match key.strip_prefix("node-role.kubernetes.io/") {

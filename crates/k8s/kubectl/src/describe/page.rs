@@ -1,4 +1,4 @@
-//! The text under construction: lines with levels and tab stops, and the blocks that many kinds share
+//! Builds a description from indented, tab-aligned lines, and has the blocks that many kinds share
 //! (`PrefixWriter` and the `print...Multiline` functions of `pkg/describe`).
 
 use std::fmt::Display;
@@ -8,16 +8,16 @@ use golang::tabwriter::Columns;
 
 use super::value::{fields, items, text};
 
-/// Longer annotations get lines of their own.
+/// Longer annotation values are printed on separate lines.
 const ANNOTATION_MAX: usize = 140;
 const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 
 #[derive(Debug, Default)]
 pub(crate) struct Page {
-    /// Aligned already; what follows has columns of its own.
+    /// Text that is already aligned. Later text is aligned independently.
     done: String,
     text: String,
-    /// Levels of a list within a list, whose items are indented behind their tab too.
+    /// The nesting level of lists, whose items are also indented after their tab.
     pub(super) nested: usize,
 }
 
@@ -43,14 +43,14 @@ impl Page {
         self.line(level, format!("{name}:\t{value}"));
     }
 
-    /// The same for a value that may be missing: then there is no line.
+    /// Like `field`, but prints nothing for a null value.
     pub(super) fn field_if(&mut self, level: usize, name: &str, value: &Value) {
         if !value.is_null() {
             self.field(level, name, super::value::show(value));
         }
     }
 
-    /// Column heads and the line below them.
+    /// Column headers, underlined.
     pub(super) fn heads(&mut self, level: usize, heads: &[&str]) {
         self.line(level, heads.join("\t"));
         let rules: Vec<String> = heads.iter().map(|head| "-".repeat(head.len())).collect();
@@ -103,7 +103,7 @@ impl Page {
         self.list(title, tolerations.into_iter().map(toleration));
     }
 
-    /// Aligns what there is, so that what follows has columns of its own.
+    /// Aligns the pending text, so that later text is aligned independently.
     pub(super) fn flush(&mut self) {
         let text = std::mem::take(&mut self.text);
         self.done.push_str(&Columns::new(0, 2).align(&text));
@@ -114,19 +114,19 @@ impl Page {
         self.done
     }
 
-    /// With its tabs, as `rollout` shows a template.
+    /// The unaligned text, as `rollout` prints a template.
     pub(crate) fn with_tabs(self) -> String {
         self.text
     }
 }
 
-/// The first bytes of a text, fewer where a character would be torn.
+/// Truncates to at most `bytes` bytes, at a character boundary.
 pub(super) fn cut(text: &str, bytes: usize) -> &str {
     let end = (0..=bytes).rev().find(|end| text.is_char_boundary(*end)).unwrap_or(0);
     &text[..end]
 }
 
-/// `key=value:Effect`, as `taint` has it too.
+/// Formats a taint as `key=value:Effect`. Also used by `kubectl taint`.
 pub(crate) fn taint(taint: &Value) -> String {
     let [key, value, effect] = ["key", "value", "effect"].map(|field| text(&taint[field]));
     match (value, effect) {

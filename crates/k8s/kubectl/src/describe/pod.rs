@@ -11,7 +11,7 @@ use super::{resources, volumes};
 
 pub(super) async fn pod(describer: &Describer<'_>, pod: &Value) -> Page {
     let (metadata, spec, status) = (&pod["metadata"], &pod["spec"], &pod["status"]);
-    // The kubelet reports about the pods of its own files under the name of their hash.
+    // The kubelet's events about a static pod use its config hash as the UID.
     let uid = match &metadata["annotations"]["kubernetes.io/config.mirror"] {
         Value::String(hash) => hash,
         _ => text(&metadata["uid"]),
@@ -84,7 +84,7 @@ pub(super) async fn pod(describer: &Describer<'_>, pod: &Value) -> Page {
     page
 }
 
-/// A field that is only there if it holds something.
+/// Prints a field only if it is non-empty.
 fn filled(page: &mut Page, title: &str, value: &Value) {
     if !text(value).is_empty() {
         page.field(0, title, text(value));
@@ -118,10 +118,10 @@ fn conditions(page: &mut Page, pod: &Value) {
     }
 }
 
-/// Where it may run.
+/// Prints scheduling constraints.
 fn placement(page: &mut Page, spec: &Value, space: &str) {
     let is_template = !space.is_empty();
-    // A template tells the spread first, a pod last.
+    // Topology spread constraints come first for a template and last for a pod.
     if is_template {
         spread(page, spec, space);
         let class = text(&spec["priorityClassName"]);
@@ -164,7 +164,7 @@ fn spread(page: &mut Page, spec: &Value, space: &str) {
     }
 }
 
-/// What a controller makes its pods of.
+/// Prints a controller's pod template.
 pub(crate) fn template(page: &mut Page, template: &Value) {
     page.line(0, "Pod Template:");
     let (metadata, spec) = (&template["metadata"], &template["spec"]);
@@ -200,7 +200,7 @@ pub(super) fn controller_conditions(page: &mut Page, object: &Value) {
     }
 }
 
-/// A number that the API server would have filled in.
+/// Formats a number, or 0 if the API server has not defaulted it.
 pub(super) fn number(value: &Value) -> String {
     if value.is_null() { "0".into() } else { show(value) }
 }

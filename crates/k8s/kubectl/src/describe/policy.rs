@@ -45,7 +45,7 @@ pub(super) async fn autoscaler(describer: &Describer<'_>, scaler: &Value) -> Pag
     page
 }
 
-/// What a metric is called, and its value now and as it should be.
+/// A metric's name with its current and target values.
 fn metric_line(metric: &Value, current: &Value) -> String {
     let kind = text(&metric["type"]);
     let field = match kind {
@@ -151,7 +151,7 @@ pub(super) fn network_policy(policy: &Value) -> Page {
     let mut page = Page::default();
     page.field(0, "Name", text(&metadata["name"]));
     page.field(0, "Namespace", text(&metadata["namespace"]));
-    // Go's own text of a time.
+    // Go's default time format.
     let created = text(&metadata["creationTimestamp"]).replace('T', " ").replace('Z', " +0000 UTC");
     page.field(0, "Created on", created);
     page.labels("Labels", &metadata["labels"]);

@@ -1,4 +1,5 @@
-//! What a description needs besides its object: events, pods, replica sets, slices.
+//! Fetches the related objects that a description needs: events, pods, replica sets, endpoint
+//! slices.
 
 use apimachinery::Value;
 
@@ -7,7 +8,7 @@ use super::time;
 use super::value::{int, selector, text};
 use crate::client::{Api, Failure};
 
-/// Who is asked, and how.
+/// The API client and options for describing objects.
 pub(crate) struct Describer<'a> {
     pub(crate) api: &'a dyn Api,
     /// Seconds since 1970.
@@ -35,7 +36,7 @@ impl std::fmt::Display for Counts {
 }
 
 impl Describer<'_> {
-    /// All items of a list, piece by piece. `query` has no `limit`.
+    /// Lists all items, following pagination. `query` must not contain `limit`.
     pub(crate) async fn list(&self, path: &str, query: &str) -> Result<Vec<Value>, Failure> {
         let mut all = Vec::new();
         let mut token = String::new();
@@ -72,7 +73,7 @@ impl Describer<'_> {
         self.list(&format!("{group}/namespaces/{namespace}/{resource}"), query).await
     }
 
-    /// Pods that a selector fits and that this object controls.
+    /// Counts the pods that match a selector and are controlled by `object`.
     pub(super) async fn pods(&self, object: &Value, terms: &str) -> Result<Counts, Failure> {
         let query = match terms {
             "" => String::new(),
@@ -95,7 +96,8 @@ impl Describer<'_> {
         Ok(counts)
     }
 
-    /// Old and new replica sets of a deployment, the oldest first. The new one has its template.
+    /// A deployment's old replica sets, oldest first, and the new one, which has its current
+    /// template.
     pub(crate) async fn replica_sets(
         &self,
         deployment: &Value,
@@ -115,7 +117,7 @@ impl Describer<'_> {
         Ok((sets, new))
     }
 
-    /// The events about an object, or none if they are not wanted or cannot be had.
+    /// The events about an object, or `None` if events are turned off.
     pub(super) async fn events(&self, object: &Value) -> Option<Vec<Value>> {
         let metadata = &object["metadata"];
         self.events_about(text(&object["kind"]), metadata, text(&metadata["uid"])).await
@@ -145,7 +147,7 @@ impl Describer<'_> {
             namespace => format!("/api/v1/namespaces/{namespace}/events"),
         };
         let query = format!("fieldSelector={}", escaped(&terms.join(",")));
-        // kubectl does not say so either when it may not see them.
+        // Like kubectl, silently show no events if listing them fails.
         Some(self.list(&path, &query).await.unwrap_or_default())
     }
 
@@ -197,7 +199,7 @@ pub(crate) fn is_controlled_by(object: &Value, owner: &Value) -> bool {
     super::value::controller(object).is_some_and(|it| it["uid"] == owner["metadata"]["uid"])
 }
 
-/// A pod template without the label that tells replica sets apart, and without what is empty.
+/// A pod template without the `pod-template-hash` label and without empty fields.
 pub(crate) fn bare_template(object: &Value) -> Value {
     let mut template = object["spec"]["template"].clone();
     if let Some(labels) = template["metadata"]["labels"].as_object_mut() {

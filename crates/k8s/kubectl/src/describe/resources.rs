@@ -1,6 +1,7 @@
-//! Sums and shares of processors and memory: `component-helpers/resource`, and what a container may ask about itself.
+//! CPU and memory totals and percentages, after `component-helpers/resource`, and
+//! `resourceFieldRef` values.
 //!
-//! Left out: what a resize that is under way has given already.
+//! Left out: resources already allocated by an in-place resize in progress.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +12,7 @@ use crate::quantity::Quantity;
 
 pub(super) type Amounts = BTreeMap<String, Quantity>;
 
-/// A quantity as Go shows it; one that it could not read stays as it is.
+/// A quantity in canonical form. Unparsable text is returned unchanged.
 pub(super) fn canonical(amount: &Value) -> String {
     let amount = super::value::show(amount);
     Quantity::parse(&amount).map_or(amount, |quantity| quantity.to_string())
@@ -43,7 +44,8 @@ fn raise(most: &mut Amounts, other: &Amounts) {
     }
 }
 
-/// What a pod takes: `requests` or `limits` of its containers, or the most that its first ones need.
+/// A pod's effective `requests` or `limits`: the sum over its containers, or the peak of its init
+/// containers if that is higher.
 pub(super) fn of_pod(pod: &Value, field: &str) -> Amounts {
     let spec = &pod["spec"];
     let mut sum = Amounts::new();
@@ -77,7 +79,7 @@ pub(super) fn of_pod(pod: &Value, field: &str) -> Amounts {
     sum
 }
 
-/// `part / whole * 100` without its fraction, as Go's 64-bit floats have it: 29 of 100 are 28 %.
+/// `part / whole * 100`, truncated, with the rounding of Go's `float64`: 29 of 100 is 28%.
 pub(super) fn percent(part: i128, whole: i128) -> i64 {
     if whole <= 0 || part < 0 {
         return i64::MIN;
@@ -92,7 +94,7 @@ pub(super) fn percent(part: i128, whole: i128) -> i64 {
         shift += 1;
     }
     let quotient = rounded(part << shift, whole);
-    // The product has up to seven bits more, and loses them again.
+    // The product has up to seven more bits, so round it to 53 bits again.
     let mut product = quotient * 100;
     let mut lost = 0;
     while product >> lost >= 1 << 53 {
@@ -102,14 +104,14 @@ pub(super) fn percent(part: i128, whole: i128) -> i64 {
     i64::try_from(product >> shift).unwrap_or(i64::MIN)
 }
 
-/// A quotient to the nearest whole number, halves to the even one.
+/// Divides, rounding to nearest with ties to even.
 fn rounded(part: u128, whole: u128) -> u128 {
     let (quotient, rest) = (part / whole, part % whole);
     let is_up = rest * 2 > whole || (rest * 2 == whole && quotient % 2 == 1);
     quotient + u128::from(is_up)
 }
 
-/// What a `resourceFieldRef` gives a container, in units of its divisor, rounded up.
+/// The value of a `resourceFieldRef`, in units of its divisor, rounded up.
 pub(super) fn of_container(container: &Value, reference: &Value) -> String {
     let resource = text(&reference["resource"]);
     let Some((field, name)) = resource.split_once('.') else { return String::new() };
@@ -191,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn first_containers_count_while_they_need_more() {
+    fn init_containers_count_if_they_request_more() {
         let of = |cpu: &str| json!({"resources": {"requests": {"cpu": cpu}}});
         let mut sidecar = of("50m");
         sidecar["restartPolicy"] = json!("Always");

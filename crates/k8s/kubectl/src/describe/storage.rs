@@ -11,7 +11,7 @@ use super::value::{items, joined, label_set, show, show_or, text, texts, truth};
 use super::volumes::{access_modes, source};
 use crate::client::Failure;
 
-/// The class, which an old annotation may name instead.
+/// The storage class. The deprecated beta annotation takes precedence.
 pub(super) fn storage_class(object: &Value) -> &str {
     match &object["metadata"]["annotations"]["volume.beta.kubernetes.io/storage-class"] {
         Value::String(class) => class,
@@ -121,7 +121,7 @@ pub(super) async fn persistent_claim(
     Ok(page)
 }
 
-/// A claim that stands in a pod.
+/// A claim template embedded in a pod.
 pub(super) fn claim(page: &mut Page, claim: &Value, level: usize) {
     page.field(level, "StorageClass", storage_class(claim));
     claim_body(page, claim, level, false);
@@ -137,7 +137,7 @@ fn claim_body(page: &mut Page, claim: &Value, level: usize, is_whole: bool) {
     if is_whole {
         page.field(0, "Finalizers", finalizers(claim));
     }
-    // Only a claim that has its volume knows how large that is.
+    // Only a bound claim has a capacity and access modes.
     let (capacity, modes) = match text(&spec["volumeName"]) {
         "" => (String::new(), String::new()),
         _ => (amount(&status["capacity"]["storage"]), access_modes(&status["accessModes"])),

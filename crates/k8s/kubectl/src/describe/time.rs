@@ -1,4 +1,4 @@
-//! Times of objects as people read them: RFC 1123 with a zone, and ages.
+//! Formats timestamps as RFC 1123 dates with a numeric zone, and as ages.
 
 use apimachinery::Value;
 use apimachinery::age::{human, parse_time};
@@ -8,12 +8,12 @@ const WEEKDAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 const MONTHS: [&str; 12] =
     ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
-/// Seconds since 1970, if it is a time.
+/// Parses a timestamp into Unix seconds.
 pub(crate) fn unix_s(time: &Value) -> Option<i64> {
     parse_time(time.as_str()?)
 }
 
-/// `Sun, 01 Mar 2026 08:10:00 +0000`. A missing time is Go's first one.
+/// `Sun, 01 Mar 2026 08:10:00 +0000`. A missing time is Go's zero time.
 pub(super) fn date(time: &Value) -> String {
     let unix_s = unix_s(time).unwrap_or_else(|| days(1, 1, 1) * DAY_S);
     let (day, second) = (unix_s.div_euclid(DAY_S), unix_s.rem_euclid(DAY_S));
@@ -25,7 +25,7 @@ pub(super) fn date(time: &Value) -> String {
     format!("{weekday}, {date:02} {month} {year:04} {hour:02}:{minute:02}:{second:02} +0000")
 }
 
-/// How long ago that was.
+/// The age of a timestamp.
 pub(crate) fn age(time: &Value, now_s: i64) -> String {
     unix_s(time).map_or_else(|| "<unknown>".into(), |then_s| human(now_s - then_s))
 }

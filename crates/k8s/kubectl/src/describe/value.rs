@@ -1,4 +1,4 @@
-//! Reading objects as Go's structs would: what is missing is empty.
+//! JSON accessors that behave like Go structs: a missing field has its zero value.
 
 use apimachinery::Value;
 use apimachinery::selector::Selector;
@@ -15,12 +15,12 @@ pub(super) fn items(value: &Value) -> &[Value] {
     value.as_array().map_or(&[], Vec::as_slice)
 }
 
-/// By name.
+/// An object's fields, sorted by name.
 pub(super) fn fields(value: &Value) -> impl Iterator<Item = (&String, &Value)> {
     value.as_object().into_iter().flatten()
 }
 
-/// Go's `%v` of what JSON has.
+/// Formats a JSON value like Go's `%v`.
 pub(super) fn show(value: &Value) -> String {
     match value {
         Value::Null => "<nil>".into(),
@@ -40,7 +40,7 @@ pub(super) fn show(value: &Value) -> String {
     }
 }
 
-/// The same, or that text if it is missing or empty.
+/// Like `show`, but returns `missing` for a null or empty value.
 pub(super) fn show_or(value: &Value, missing: &str) -> String {
     match value {
         Value::Null => missing.into(),
@@ -58,7 +58,7 @@ pub(super) fn texts(value: &Value) -> Vec<&str> {
     items(value).iter().map(text).collect()
 }
 
-/// Texts with something between them, or that text if there are none.
+/// Joins an array of strings, or returns `none` if it is empty.
 pub(super) fn joined(value: &Value, between: &str, none: &str) -> String {
     match texts(value) {
         texts if texts.is_empty() => none.into(),
@@ -66,7 +66,7 @@ pub(super) fn joined(value: &Value, between: &str, none: &str) -> String {
     }
 }
 
-/// `Kind/name` of the one that controls an object.
+/// The owner reference of an object's controller.
 pub(crate) fn controller(object: &Value) -> Option<&Value> {
     items(&object["metadata"]["ownerReferences"]).iter().find(|owner| owner["controller"] == true)
 }
@@ -78,7 +78,7 @@ pub(super) fn label_set(labels: &Value) -> String {
     if pairs.is_empty() { "<none>".into() } else { pairs.join(",") }
 }
 
-/// A `metav1.LabelSelector` as one would type it.
+/// A `metav1.LabelSelector` in command-line syntax.
 pub(crate) fn selector(selector: &Value) -> String {
     Selector::of(selector).map(|selector| selector.to_string()).unwrap_or_default()
 }
@@ -98,7 +98,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn selectors_stand_in_order_of_their_keys() {
+    fn selectors_are_sorted_by_key() {
         let one = json!({
             "matchLabels": {"tier": "front", "app": "web"},
             "matchExpressions": [

@@ -1,6 +1,7 @@
 //! The volumes of a pod, template or persistent volume.
 //!
-//! Left out: sources that only clouds and storage systems have whose text holds nested objects (`<not in this lab>`).
+//! Left out: cloud and storage-system sources whose descriptions contain nested objects (shown as
+//! `<not in this lab>`).
 
 use apimachinery::Value;
 
@@ -9,8 +10,8 @@ use super::resources::canonical;
 use super::storage;
 use super::value::{fields, items, show_or, text, texts};
 
-/// A source with plain fields: its name in the spec, what it is called, and its fields with their titles. A field
-/// that may be missing has its text for that behind `|`.
+/// A volume source with scalar fields: its name in the spec, its type description, and its (title,
+/// field) pairs. `field|text` gives the text to show if the field is missing.
 type Plain = (&'static str, &'static str, &'static [(&'static str, &'static str)]);
 
 const READ_ONLY: (&str, &str) = ("ReadOnly", "readOnly|false");
@@ -98,7 +99,7 @@ const PLAIN: &[Plain] = &[
     ),
 ];
 
-/// Sources whose text this lab does not have.
+/// Volume sources that are not described.
 const ABSENT: [&str; 10] = [
     "iscsi",
     "rbd",
@@ -126,7 +127,7 @@ pub(super) fn describe(page: &mut Page, volumes: &Value, space: &str) {
     }
 }
 
-/// What a volume is; `volume` holds its source beside other fields.
+/// Describes the source field of `volume`.
 pub(super) fn source(page: &mut Page, volume: &Value) {
     let plain = PLAIN.iter().find(|(field, ..)| !volume[field].is_null());
     if let Some((field, kind, shown)) = plain {
@@ -212,13 +213,13 @@ fn attributes(page: &mut Page, attributes: &Value) {
         [] => page.line(2, "VolumeAttributes:\t<none>"),
         [first, rest @ ..] => {
             page.line(2, format!("VolumeAttributes:\t    {first}"));
-            // Every line is indented once more behind its tab, as the real one does it.
+            // Like the real kubectl, indent each line again after its tab.
             rest.iter().for_each(|line| page.line(2, format!("    \t    {line}")));
         }
     }
 }
 
-/// `RWO,ROX`: access modes in short.
+/// Abbreviated access modes, such as `RWO,ROX`.
 pub(super) fn access_modes(modes: &Value) -> String {
     let modes = texts(modes);
     let short = [

@@ -1,4 +1,5 @@
-//! Flags of the commands around objects: what a server has and does, pods from within, `config`.
+//! Flags of the commands that do not manage objects: server information, container access and
+//! `config`.
 
 use super::{
     FILES, Groups, PRINT, SELECTOR, array, bool, duration, int, slice, text, text_or, yes,

@@ -1,5 +1,5 @@
-//! The flags of all commands but the generators', in the groups in which kubectl adds them: names, kinds and
-//! defaults. Left out: what they say in help.
+//! The names, types and defaults of all flags except the generators', grouped as kubectl adds them.
+//! Left out: help texts.
 
 mod around;
 
@@ -42,7 +42,7 @@ const fn duration(name: &'static str, default: &'static str) -> Spec {
 /// Flags of a command, in groups.
 pub(crate) type Groups = &'static [&'static [Spec]];
 
-/// Those that every command has.
+/// Global flags.
 pub(crate) const GLOBAL: Groups = &[&[
     text("kubeconfig"),
     text("cache-dir"),
@@ -97,7 +97,7 @@ const DELETE: &[Spec] = &[
 ];
 const WAIT: &[Spec] = &[bool("wait")];
 
-/// What all generators share.
+/// Flags common to all generators.
 pub(crate) const GENERATOR: Groups =
     &[PRINT, SAVE, VALIDATE, DRY_RUN, &[text_or("field-manager", "kubectl-create")]];
 pub(crate) const RUN: Groups = &[

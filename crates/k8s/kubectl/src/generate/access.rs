@@ -1,6 +1,6 @@
-//! `create serviceaccount`, roles and their bindings.
+//! `create serviceaccount`, roles and role bindings.
 //!
-//! Left out: the warning about verbs that nobody knows, and the question whether the server has a resource.
+//! Left out: the warning about unknown verbs, and the check that the server has the resource.
 
 use std::collections::BTreeMap;
 
@@ -140,7 +140,7 @@ fn binding(
     Ok(vec![object])
 }
 
-/// Verbs on resources, as both kinds of roles are asked for them.
+/// The verbs and resources requested for a role or cluster role.
 struct Grant {
     verbs: Vec<String>,
     resources: Vec<Resource>,
@@ -166,7 +166,7 @@ impl Grant {
         Grant { verbs, resources, names: once(asked.flags.slice("resource-name")) }
     }
 
-    /// Verbs that only a few resources know are refused for others.
+    /// Rejects resource-specific verbs on other resources.
     fn check(&self) -> Result<(), String> {
         const ROLES: &[(&str, &str)] = &[(GROUP, "roles"), (GROUP, "clusterroles")];
         const SPECIAL: &[(&str, &[(&str, &str)])] = &[
@@ -228,7 +228,7 @@ impl Grant {
 }
 
 impl Resource {
-    /// `resource.group/subresource`, where short and singular names mean the resource too.
+    /// Parses `resource.group/subresource`. Accepts short and singular names.
     fn parse(text: &str) -> Resource {
         let (resource, subresource) = match text.split_once('/') {
             Some((resource, subresource)) => (resource, Some(subresource)),
@@ -244,7 +244,7 @@ impl Resource {
     }
 }
 
-/// Group and plural name of a built-in resource. Others are taken at their word.
+/// The group and plural name of a built-in resource, or `None` for others, which are used as given.
 fn known(group: &str, name: &str) -> Option<(&'static str, &'static str)> {
     let dot = if group.is_empty() { "" } else { "." };
     let found = resources::find(resources::builtin(), &format!("{name}{dot}{group}"))?;
@@ -320,7 +320,7 @@ fn cluster_role(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
     Ok(vec![object])
 }
 
-/// The labels of `--aggregation-rule`, whose faults pflag would have found.
+/// Parses the labels of `--aggregation-rule`, with pflag's error message.
 fn aggregation(text: &str) -> Result<BTreeMap<String, String>, String> {
     let pairs = text.split(',').filter(|pair| !pair.is_empty()).map(|pair| match pair.split_once('=') {
         Some((key, value)) => Ok((key.trim().to_string(), value.trim().to_string())),

@@ -1,8 +1,8 @@
-//! What a generator is, and what it is asked with: `kubectl create deployment web --image=x` is the row of that
-//! name in [`super::GENERATORS`], called with the words and flags that were given.
+//! The generator interface. `kubectl create deployment web --image=x` calls the `deployment` entry
+//! of [`super::GENERATORS`] with the arguments and flags.
 //!
-//! The frame around it ([`crate::commands`]) knows the flags that all of them share (`--dry-run`, `-o`,
-//! `--save-config`, `--field-manager`, ...), sends what was made, and prints it.
+//! The caller ([`crate::commands`]) handles the common flags (`--dry-run`, `-o`, `--save-config`,
+//! `--field-manager`, ...), sends the objects and prints them.
 
 use apimachinery::Value;
 use golang::pflag::{FlagSet, Spec};
@@ -15,27 +15,29 @@ pub(crate) struct Generator {
     pub(crate) usage: &'static str,
     /// Its own flags, without those that all generators share.
     pub(crate) flags: &'static [Spec],
-    /// The objects, in the order in which they are sent. The error is what stands behind `error: `.
+    /// Builds the objects, in the order in which to send them. The error is printed after `error:
+    /// `.
     pub(crate) make: for<'a> fn(&'a Asked<'a>) -> Result<Vec<Value>, String>,
 }
 
 /// The command line of a generator.
 pub(crate) struct Asked<'a> {
-    /// Words that are no flags, those behind `--` not among them.
+    /// Positional arguments before `--`.
     pub(crate) words: &'a [String],
-    /// Words behind `--`.
+    /// Arguments after `--`.
     pub(crate) dashed: &'a [String],
     pub(crate) flags: &'a FlagSet,
     pub(crate) files: &'a dyn Disk,
-    /// Of `-n`, if it was given: objects then say so.
+    /// The `-n` namespace, if given. It is then written into the objects.
     pub(crate) namespace: Option<&'a str>,
 }
 
-/// Files as Go's `os` shows them.
+/// File access with Go's error messages.
 pub(crate) trait Disk {
     /// The bytes of a file. The error is Go's, without its path: `no such file or directory`.
     fn read(&self, path: &str) -> Result<Vec<u8>, String>;
 
-    /// Names of the regular files in a directory, sorted; None if it is none.
+    /// The sorted names of the regular files in a directory, or `None` if `path` is not a
+    /// directory.
     fn list(&self, path: &str) -> Option<Vec<String>>;
 }

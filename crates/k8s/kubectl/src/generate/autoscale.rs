@@ -1,4 +1,5 @@
-//! `kubectl autoscale`: a HorizontalPodAutoscaler (`autoscaling/v2`) for an object that is there already.
+//! `kubectl autoscale`: generates a HorizontalPodAutoscaler (`autoscaling/v2`) for an existing
+//! object.
 
 use apimachinery::Value;
 use golang::pflag::{Kind, Spec};
@@ -18,7 +19,7 @@ pub(crate) const FLAGS: &[Spec] = &[
     Spec::new("name", Kind::Text, "", "The autoscaler's name, if it is not the object's."),
 ];
 
-/// What can be known before anything is fetched.
+/// Validates the flags before the target is fetched.
 pub(crate) fn check(asked: &Asked<'_>) -> Result<(), String> {
     let [min, max] = ["min", "max"].map(|flag| asked.flags.int(flag));
     if max < 1 {
@@ -46,7 +47,7 @@ pub(crate) fn autoscaler(
     let text = |value: &Value| value.as_str().unwrap_or_default().to_string();
     let (version, kind) = (text(&target["apiVersion"]), text(&target["kind"]));
     if !SCALABLE.contains(&&kind[..]) {
-        // A version of the core group has a slash before it there.
+        // In this message a core group version has a leading slash.
         let version = if version.contains('/') { version } else { format!("/{version}") };
         return Err(format!(
             "cannot autoscale a {kind}: could not find scale subresource for {version}, \
@@ -92,7 +93,8 @@ fn metrics(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
     Ok(metrics)
 }
 
-/// `70%` is a share of what was requested, `500m` an amount, and so is a bare number, in `unit`.
+/// Parses a metric target: `70%` is a utilisation of the request, `500m` a quantity, and a bare
+/// number a quantity in `unit`.
 fn target(name: &str, text: &str, unit: &str) -> Result<Value, String> {
     if text.is_empty() {
         return Err("empty input".into());

@@ -208,14 +208,14 @@ fn secret(name: &str, asked: &Asked<'_>, kind: &str, data: Map<String, Value>) -
     object
 }
 
-/// The name, and with `--append-hash` ten letters that follow from name and contents.
+/// The name, with a ten-character hash of name and contents if `--append-hash` is set.
 fn with_hash(name: &str, asked: &Asked<'_>, hashed: &Value) -> String {
     if !asked.flags.bool("append-hash") {
         return name.to_string();
     }
     let digest = pki::Digest::Sha256.of(apimachinery::json::compact(hashed).as_bytes());
     let hex: String = digest.iter().take(5).map(|byte| format!("{byte:02x}")).collect();
-    // Digits that look like vowels become consonants, so that no hash is a word.
+    // Replace vowels and vowel-like digits with consonants, so that a hash cannot spell a word.
     let letters = hex.chars().map(|digit| match digit {
         '0' => 'g',
         '1' => 'h',

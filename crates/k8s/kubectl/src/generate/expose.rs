@@ -1,4 +1,4 @@
-//! `kubectl expose`: a service for an object that is there already. Whoever calls this has fetched that object.
+//! `kubectl expose`: generates a service for an existing object, which the caller has fetched.
 
 use std::collections::BTreeMap;
 
@@ -91,7 +91,7 @@ pub(crate) fn service(target: &Value, asked: &Asked<'_>) -> Result<Value, String
     Ok(service)
 }
 
-/// A port and the protocols it is spoken with.
+/// A port and its protocols.
 type Offered = (String, Vec<String>);
 
 fn service_ports(
@@ -131,7 +131,7 @@ fn service_ports(
     Ok(entries)
 }
 
-/// What is exposed.
+/// The object to expose.
 struct Target<'a> {
     object: &'a Value,
     kind: &'a str,
@@ -153,7 +153,7 @@ impl<'a> Target<'a> {
         }
     }
 
-    /// Labels that its pods have.
+    /// The selector for its pods.
     fn selector(&self) -> Result<BTreeMap<String, String>, String> {
         let (labels, fault) = match self.kind {
             "Pod" => (
@@ -181,7 +181,7 @@ impl<'a> Target<'a> {
         }
     }
 
-    /// Its ports in the order in which they are first named.
+    /// Its ports, in order of first appearance.
     fn ports(&self) -> Vec<Offered> {
         let spec = &self.object["spec"];
         let (entries, field): (Vec<&Value>, _) = match self.kind {

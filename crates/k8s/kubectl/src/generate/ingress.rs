@@ -87,7 +87,7 @@ impl<'a> Rule<'a> {
         let is_name = |text: &str| !text.is_empty() && text.bytes().all(is_word);
         let mut parts = rule.split(',');
         let (route, tls) = (parts.next().unwrap_or_default(), parts.next());
-        // What else follows a comma is ignored, as the real one does.
+        // Like the real kubectl, ignore the options if there is more than one comma.
         let tls = tls.filter(|_| parts.next().is_none());
         let (host, rest) = route.split_once('/').ok_or_else(fault)?;
         let (path, backend) = rest.split_once('=').ok_or_else(fault)?;
@@ -109,7 +109,7 @@ fn backend(service: &str, port: &str) -> Value {
     json!({"service": {"name": service, "port": port}})
 }
 
-/// A host's rules stand together, where its first one was.
+/// Groups rules by host, in order of first appearance.
 fn by_host(rules: &[Rule<'_>]) -> Vec<Value> {
     let mut hosts: Vec<(&str, Vec<Value>)> = Vec::new();
     for rule in rules {
@@ -132,7 +132,7 @@ fn by_host(rules: &[Rule<'_>]) -> Vec<Value> {
     entries.collect()
 }
 
-/// Hosts by secret. A host counts once.
+/// Groups TLS hosts by secret. Only a host's first TLS rule counts.
 fn secrets(rules: &[Rule<'_>]) -> Vec<Value> {
     let mut seen: Vec<&str> = Vec::new();
     let mut secrets: Vec<(&str, Vec<&str>)> = Vec::new();

@@ -1,8 +1,8 @@
-//! Objects from flags: `create`, `run`, `expose`, `autoscale`.
+//! Generates objects from flags: `create`, `run`, `expose`, `autoscale`.
 //!
-//! What `create` makes stands in [`GENERATORS`]; two words are a command below another one, such as
-//! `secret generic`. `run` is a generator too ([`RUN`]). [`expose`] and [`autoscale`] need an object that the
-//! server has, so their callers fetch it first.
+//! [`GENERATORS`] lists the subcommands of `create`. A two-word name such as `secret generic` is a
+//! nested subcommand. `run` is a generator too ([`RUN`]). [`expose`] and [`autoscale`] need an
+//! existing object, which their callers fetch first.
 
 mod access;
 mod asked;
@@ -25,10 +25,10 @@ pub(crate) use policy::limits;
 pub(crate) use run::RUN;
 pub(crate) use valid::env_var_name as env_var_faults;
 
-/// Flags that take their whole value as one item, whatever commas it has.
+/// A repeatable flag whose value is not split at commas.
 const LIST: golang::pflag::Kind = golang::pflag::Kind::Array;
 
-/// What `kubectl create` can make.
+/// The subcommands of `kubectl create`.
 pub(crate) const GENERATORS: &[Generator] = &[
     access::CLUSTER_ROLE,
     access::CLUSTER_ROLE_BINDING,

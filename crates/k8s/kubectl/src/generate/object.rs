@@ -1,4 +1,4 @@
-//! Pieces that objects from flags share: names, labels, and what Go's structs write when they are empty.
+//! Helpers shared by generators: names, labels and Go's `omitempty`.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use serde_json::json;
 
 use super::Asked;
 
-/// The only word of `kubectl create COMMAND`, without which there is no object.
+/// The single, required NAME argument of `kubectl create COMMAND`.
 pub(super) fn name<'a>(asked: &Asked<'a>, command: &str) -> Result<&'a str, String> {
     match asked.words {
         [name] => Ok(name),
@@ -19,7 +19,7 @@ pub(super) fn name<'a>(asked: &Asked<'a>, command: &str) -> Result<&'a str, Stri
     }
 }
 
-/// `name` and, where it was asked for, `namespace`.
+/// Metadata with `name` and, if given, `namespace`.
 pub(super) fn metadata(name: &str, namespace: Option<&str>) -> Value {
     match namespace {
         Some(namespace) => json!({"name": name, "namespace": namespace}),
@@ -38,7 +38,7 @@ pub(super) fn labelled(
     metadata
 }
 
-/// Go's `omitempty`: sets a field unless it holds nothing.
+/// Go's `omitempty`: sets a field unless the value is empty.
 pub(super) fn set_unless_empty(object: &mut Value, field: &str, value: Value) {
     let is_empty = match &value {
         Value::Null | Value::Bool(false) => true,
@@ -53,7 +53,7 @@ pub(super) fn set_unless_empty(object: &mut Value, field: &str, value: Value) {
     }
 }
 
-/// `intstr.Parse`: a number where the text is one that fits 32 bits.
+/// `intstr.Parse`: a number if the text is a 32-bit integer, otherwise a string.
 pub(super) fn int_or_string(text: &str) -> Value {
     match golang::number::parse_int(text, 10).map(i32::try_from) {
         Ok(Ok(number)) => json!(number),
@@ -74,7 +74,7 @@ pub(super) fn parse_labels(spec: &str) -> Result<BTreeMap<String, String>, Strin
     Ok(labels)
 }
 
-/// `metav1.ParseToLabelSelector`: what is typed behind `-l`, as objects hold it.
+/// `metav1.ParseToLabelSelector`: converts `-l` syntax to a `LabelSelector`.
 pub(crate) fn label_selector(text: &str) -> Result<Value, String> {
     let selector = Selector::parse(text)
         .map_err(|why| format!("couldn't parse the selector string \"{text}\": {why}"))?;

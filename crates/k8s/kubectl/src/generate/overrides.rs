@@ -9,7 +9,7 @@ pub(super) const OVERRIDES: Spec =
 pub(super) const OVERRIDE_TYPE: Spec =
     Spec::new("override-type", Kind::Text, "merge", "How it is merged: json, merge or strategic.");
 
-/// The object as the flags change it.
+/// Applies `--overrides` to the object.
 pub(super) fn apply(mut object: Value, flags: &FlagSet) -> Result<Value, String> {
     let text = flags.text("overrides");
     if text.is_empty() {
@@ -26,7 +26,7 @@ pub(super) fn apply(mut object: Value, flags: &FlagSet) -> Result<Value, String>
         }
         other => return Err(format!("invalid override type: {other}")),
     }
-    // Go reads the result into its own type.
+    // kubectl decodes the result into the kind's Go struct.
     match kind(&object) {
         Some(kind) => kinds::typed(kind, &object),
         None => Ok(object),

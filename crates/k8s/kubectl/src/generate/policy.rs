@@ -91,7 +91,7 @@ fn quota(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
     })])
 }
 
-/// `cpu=2,memory=4Gi`, also as `set resources` is given it.
+/// Parses `cpu=2,memory=4Gi`. Also used by `set resources`.
 pub(crate) fn limits(spec: &str) -> Result<Value, String> {
     let mut limits = Map::new();
     for pair in spec.split(',').filter(|_| !spec.is_empty()) {

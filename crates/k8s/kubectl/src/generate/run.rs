@@ -1,6 +1,7 @@
-//! `kubectl run`: one pod, and with `--expose` a service before it.
+//! `kubectl run`: generates a pod, and with `--expose` a service for it.
 //!
-//! Left out: attaching to what was started (`--attach`, `-i`, `-t`, `--rm`). The checks of those flags are there.
+//! Left out: attaching to the pod (`--attach`, `-i`, `-t`, `--rm`). Those flags are still
+//! validated.
 
 use std::collections::BTreeMap;
 
@@ -171,7 +172,7 @@ fn run(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
     Ok(objects)
 }
 
-/// What flags must and cannot be given together; the port, if there is one.
+/// Validates the flag combinations. Returns the port, if there is one.
 fn check(asked: &Asked<'_>) -> Result<Option<i64>, String> {
     let flags = asked.flags;
     let image = flags.text("image");
@@ -209,7 +210,7 @@ fn check(asked: &Asked<'_>) -> Result<Option<i64>, String> {
     Ok(port)
 }
 
-/// `[host[:port]/]path[:tag][@digest]`, as container images are called.
+/// Whether this is a valid image reference: `[host[:port]/]path[:tag][@digest]`.
 fn is_reference(image: &str) -> bool {
     let (rest, digest) = match image.split_once('@') {
         Some((rest, digest)) => (rest, Some(digest)),
@@ -232,7 +233,7 @@ fn is_reference(image: &str) -> bool {
             && tag.bytes().next().is_some_and(is_word)
             && tag.bytes().all(|byte| is_word(byte) || b".-".contains(&byte))
     };
-    // A colon behind the last slash begins the tag; one before it, a port.
+    // A colon after the last slash starts the tag. One before it starts a port.
     let (name, tag) = match rest.rsplit_once(':') {
         Some((name, tag)) if !tag.contains('/') => (name, Some(tag)),
         _ => (rest, None),
@@ -243,7 +244,7 @@ fn is_reference(image: &str) -> bool {
     is_name && tag.is_none_or(is_tag) && digest.is_none_or(is_digest)
 }
 
-/// Lower-case letters and digits, parted by `.`, `_`, `__` or any number of hyphens.
+/// Lower-case letters and digits, separated by `.`, `_`, `__` or any number of hyphens.
 fn is_path_part(part: &str) -> bool {
     let is_word = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit();
     let gaps = part.split(|c: char| c.is_ascii_lowercase() || c.is_ascii_digit());
@@ -279,7 +280,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn image_names_are_told_from_others() {
+    fn image_references_are_validated() {
         for image in [
             "web",
             "shop/web:1.4",

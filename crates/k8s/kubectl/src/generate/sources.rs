@@ -1,14 +1,15 @@
-//! Where `create configmap` and `create secret` take their data from: literals, files, folders and env files.
+//! The data sources of `create configmap` and `create secret`: literals, files, directories and env
+//! files.
 
 use super::{Asked, Disk, valid};
 
-/// A key and its bytes, in the order in which they were asked for.
+/// A key and its value. Entries are added in command-line order.
 pub(super) type Entry = (String, Vec<u8>);
 
-/// Takes one more entry, or says why not.
+/// Adds an entry or rejects it.
 pub(super) type Add<'a> = dyn FnMut(Entry) -> Result<(), String> + 'a;
 
-/// Env files stand alone.
+/// Env files cannot be combined with other sources.
 pub(super) fn check_combination(asked: &Asked<'_>) -> Result<(), String> {
     let given = |flag: &str| !asked.flags.slice(flag).is_empty();
     match given("from-env-file") && (given("from-file") || given("from-literal")) {
@@ -58,7 +59,7 @@ fn file_source(source: &str) -> Result<(&str, &str), String> {
     }
 }
 
-/// `kind` is what the error for a directory calls the file: `config` or `secret`.
+/// `kind` (`config` or `secret`) names the file in the error for a directory.
 pub(super) fn env_files(
     paths: &[String],
     kind: &str,

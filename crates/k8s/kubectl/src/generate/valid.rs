@@ -1,6 +1,7 @@
-//! `k8s.io/apimachinery/pkg/util/validation`: rules for names that only kubectl checks, with their texts.
+//! The name validations of `k8s.io/apimachinery/pkg/util/validation` that only kubectl uses, with
+//! upstream's messages.
 
-/// What is wrong with the name of an environment variable.
+/// The validation errors for an environment variable name.
 pub(crate) fn env_var_name(name: &str) -> Vec<String> {
     let mut faults = Vec::new();
     let begins_well = name.bytes().next().is_some_and(is_name_byte);
@@ -20,7 +21,7 @@ fn is_name_byte(byte: u8) -> bool {
     byte.is_ascii_alphabetic() || b"-._".contains(&byte)
 }
 
-/// Names that would lead out of a directory.
+/// Rejects names that could escape a directory.
 fn parent_directory(name: &str) -> Option<String> {
     match name {
         "." => Some("must not be '.'".into()),
@@ -30,7 +31,7 @@ fn parent_directory(name: &str) -> Option<String> {
     }
 }
 
-/// What is wrong with a port's name.
+/// The validation errors for a port name.
 pub(super) fn port_name(name: &str) -> Vec<String> {
     let allowed = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
     [
@@ -57,7 +58,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_are_judged_as_kubernetes_does() {
+    fn name_validation_matches_kubernetes() {
         assert_eq!(env_var_name("..x"), ["must not start with '..'"]);
         assert!(env_var_name("1A")[0].starts_with("a valid environment variable name"));
         assert!(port_name("http").is_empty());

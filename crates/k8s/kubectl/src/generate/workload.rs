@@ -85,8 +85,8 @@ fn container(name: &str, image: &str, command: &[String]) -> Value {
     container
 }
 
-/// The last part of an image's name. One that had to be changed to be a container's gets five more letters;
-/// kubectl draws them, here they follow from the name.
+/// The container name for an image: its last path component. If that has to be sanitised, it gets a
+/// five-character suffix, which is random in kubectl and a hash of the image here.
 fn container_name(image: &str) -> String {
     const LETTERS: &[u8] = b"bcdfghjklmnpqrstvwxz2456789";
     let last = image.rsplit('/').next().unwrap_or_default();
@@ -154,7 +154,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn containers_are_called_after_their_images() {
+    fn containers_are_named_after_their_images() {
         assert_eq!(container_name("registry.example:5000/shop/web:1.4"), "web");
         assert_eq!(container_name("web@sha256:11"), "web");
         let changed = container_name("shop/big_web");

@@ -1,9 +1,9 @@
-//! The fields of clusters, users and contexts: what may stand in them, and what is secret.
+//! The fields of kubeconfig clusters, users and contexts: their types, and which are secret.
 
 use apimachinery::Value;
 use serde_json::Map;
 
-/// What a field holds.
+/// A field's type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Shape {
     Text,
@@ -87,7 +87,7 @@ pub(super) fn map_type(list: &str) -> &'static str {
     }
 }
 
-/// What JSON calls a value.
+/// The JSON type name of a value.
 pub(super) fn kind_of(value: &Value) -> &'static str {
     match value {
         Value::Null => "null",
@@ -99,7 +99,7 @@ pub(super) fn kind_of(value: &Value) -> &'static str {
     }
 }
 
-/// The fields that are known; what else stands there is forgotten, as Go does it.
+/// Type-checks the known fields. Unknown fields are dropped, as in Go.
 pub(super) fn checked(
     mut given: Map<String, Value>,
     known: &[Field],

@@ -1,9 +1,9 @@
-//! kubeconfig files: clusters, users and contexts by name, as `client-go/tools/clientcmd` loads, merges and writes
-//! them.
+//! Loads, merges and writes kubeconfig files, after `client-go/tools/clientcmd`.
 //!
-//! Of several files the first that names something counts, and remembers that it did, so that a change goes back to
-//! where it came from ([`Paths::save`]). What a context comes to with all flags applied is [`server`]. Left out: in-cluster
-//! configuration, exec plugins' and auth providers' credentials, proxies.
+//! When files are merged, the first one that defines a name wins. Each entry records its file so
+//! that changes are written back there ([`Paths::save`]). [`server`] resolves a context with the
+//! flag overrides applied. Left out: in-cluster configuration, credentials from exec plugins and
+//! auth providers, proxies.
 
 mod fields;
 mod paths;
@@ -20,7 +20,7 @@ pub(crate) use paths::Paths;
 /// A cluster, a user or a context.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Stanza {
-    /// Its fields by their names in the file. Those that are empty are not there.
+    /// The fields, by their names in the file. Empty fields are omitted.
     pub(crate) fields: Map<String, Value>,
     /// The file that it comes from; empty for a new one.
     pub(crate) origin: String,
@@ -35,7 +35,7 @@ impl Stanza {
         self.fields.get(name).and_then(Value::as_bool).unwrap_or_default()
     }
 
-    /// Sets a field, or takes it away if there is nothing in it.
+    /// Sets a field, or removes it if the value is empty.
     pub(crate) fn set(&mut self, name: &str, value: impl Into<Value>) {
         let value = value.into();
         let is_empty = match &value {
@@ -65,7 +65,7 @@ pub(crate) struct Config {
     pub(crate) others: Map<String, Value>,
 }
 
-/// The lists of a file: what they are called, what one of their items is called, and its fields.
+/// The lists in a kubeconfig: the list's key, the item's key, and the item's fields.
 pub(crate) const KINDS: [(&str, &str, &[Field]); 3] =
     [("clusters", "cluster", CLUSTER), ("contexts", "context", CONTEXT), ("users", "user", AUTH)];
 
@@ -86,7 +86,7 @@ impl Config {
         }
     }
 
-    /// What a file says. The error is the decoder's.
+    /// Parses a kubeconfig file. Errors match those of Go's decoder.
     pub(crate) fn parse(text: &str, origin: &str) -> Result<Config, String> {
         let mut config = Config::default();
         let value = match apimachinery::yaml::read(text) {
@@ -133,7 +133,7 @@ impl Config {
         Ok(config)
     }
 
-    /// As it is written and printed.
+    /// The form in which the config is written and printed.
     pub(crate) fn to_value(&self) -> Value {
         let mut config = self.others.clone();
         for (list, item, known) in KINDS {
@@ -154,7 +154,7 @@ impl Config {
         Value::Object(config)
     }
 
-    /// Adds what a later file says: names that are there stay as they are.
+    /// Merges in a later file. Existing entries win.
     fn add(&mut self, later: Config) {
         for (list, ..) in KINDS {
             for (name, stanza) in later.stanzas(list) {

@@ -1,11 +1,11 @@
-//! Which files there are, and where a change belongs.
+//! Locates kubeconfig files and writes each change to the right one.
 
 use posix::{Files, Process, path};
 
 use super::{Config, KINDS, Stanza};
 use crate::files::go_error;
 
-/// The files that a kubectl reads, by their names as they were given.
+/// The kubeconfig paths, as the user gave them.
 #[derive(Clone, Debug)]
 pub(crate) struct Paths {
     /// `--kubeconfig`: this file and no other.
@@ -38,21 +38,21 @@ impl Paths {
         }
     }
 
-    /// Those that there are.
+    /// The files that exist.
     pub(crate) fn there(&self, process: &Process) -> Vec<&str> {
         let mut all = self.all();
         all.retain(|name| process.files().exists(&process.path(name)));
         all
     }
 
-    /// Where something new is written, and what messages call the kubeconfig.
+    /// The file that receives new entries and is named in messages.
     pub(crate) fn default_file(&self, process: &Process) -> &str {
         let all = self.all();
         let there = all.iter().find(|name| process.files().node(&process.path(name)).is_ok());
         there.or(all.last()).copied().unwrap_or_default()
     }
 
-    /// All files merged. A file that is missing is none, unless it was asked for by name.
+    /// Merges all files. A missing file is skipped unless `--kubeconfig` names it.
     pub(crate) fn load(&self, process: &Process) -> Result<Config, String> {
         if let Some(name) = &self.explicit
             && let Err(error) = process.files().node(&process.path(name))
@@ -62,7 +62,7 @@ impl Paths {
         self.load_what_is_there(process)
     }
 
-    /// The same for commands that change it: an empty one will do.
+    /// Like `load`, but always skips missing files. For commands that edit the config.
     pub(crate) fn load_what_is_there(&self, process: &Process) -> Result<Config, String> {
         let mut merged = Config::default();
         let mut errors = Vec::new();
@@ -80,7 +80,7 @@ impl Paths {
         }
     }
 
-    /// Writes what differs between two states to the files that it belongs to.
+    /// Writes each difference between `old` and `new` to the file that its entry came from.
     pub(crate) fn save(&self, process: &Process, old: &Config, new: &Config) -> Result<(), String> {
         if old.current != new.current {
             let target = match new.current.is_empty() {
@@ -120,7 +120,7 @@ impl Paths {
     }
 }
 
-/// What a file says; None if it is not there.
+/// Parses a file, or returns `None` if it does not exist.
 fn load_file(process: &Process, name: &str) -> Result<Option<Config>, String> {
     match process.files().read(&process.path(name)) {
         Ok(bytes) => Config::parse(&String::from_utf8_lossy(&bytes), name).map(Some),

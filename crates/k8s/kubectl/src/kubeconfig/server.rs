@@ -1,4 +1,5 @@
-//! Where requests go and who asks: the context with all flags applied, as `DirectClientConfig` works it out.
+//! Resolves the server and credentials from the context and flag overrides, after
+//! `DirectClientConfig`.
 
 use apimachinery::Value;
 use golang::pflag::FlagSet;
@@ -16,7 +17,7 @@ pub(crate) struct Server {
     pub(crate) is_secure: bool,
     pub(crate) host: String,
     pub(crate) port: u16,
-    /// `32s` or what `--request-timeout` says; None if it says nothing.
+    /// `--request-timeout`, or 0 if it is not set.
     pub(crate) timeout_ns: i64,
     pub(crate) cluster: Stanza,
     pub(crate) user: Stanza,
@@ -29,7 +30,7 @@ pub(crate) struct Chosen<'c> {
     process: &'c Process,
 }
 
-/// Flags that stand in place of a cluster's fields, and those in place of a user's.
+/// Flags that override a cluster's fields, then those that override a user's.
 const CLUSTER_FLAGS: [(&str, &str); 3] = [
     ("server", "server"),
     ("tls-server-name", "tls-server-name"),
@@ -57,7 +58,7 @@ impl<'c> Chosen<'c> {
         }
     }
 
-    /// The name of the cluster or user, and whether a flag says it.
+    /// The name of the cluster or user, and whether a flag set it explicitly.
     fn name(&self, flag: &str, field: &str) -> (String, bool) {
         match self.flags.text(flag) {
             "" => {
@@ -118,7 +119,7 @@ impl<'c> Chosen<'c> {
         Some(user)
     }
 
-    /// Why nothing can be done with it (`ConfirmUsable`).
+    /// Validates the selected configuration (`ConfirmUsable`).
     fn check(&self) -> Result<(), Failure> {
         let mut errors = Vec::new();
         let context = self.context_name();
@@ -171,7 +172,7 @@ impl<'c> Chosen<'c> {
         if errors.is_empty() { Ok(()) } else { Err(Failure::Configuration(errors)) }
     }
 
-    /// The namespace, and whether a flag says it.
+    /// The namespace, and whether a flag set it explicitly.
     pub(crate) fn namespace(&self) -> Result<(String, bool), Failure> {
         match self.flags.text("namespace") {
             "" => {}
@@ -221,7 +222,7 @@ fn address(given: &str) -> Result<Server, Failure> {
     let is_secure = scheme == "https";
     let usual = if is_secure { 443 } else { 80 };
     let (host, port) = match authority.rsplit_once(':') {
-        // A colon inside of an address in brackets is none before a port.
+        // A colon inside a bracketed IPv6 address does not start a port.
         Some((_, after)) if after.ends_with(']') => (authority, usual),
         Some((host, "")) => (host, usual),
         Some((host, port)) => match port.parse() {

@@ -1,4 +1,5 @@
-//! What a `kustomization.yaml` changes in all objects, in kustomize's own order. Left out: selectors of affinities.
+//! The transformers of a `kustomization.yaml`, applied in kustomize's order. Left out: affinity
+//! selectors.
 
 use apimachinery::selector::Selector;
 use apimachinery::yaml::Documents;
@@ -91,7 +92,7 @@ impl Folder<'_> {
             return merge(resources, &bytes);
         }
         for one in resources.iter_mut().filter(|one| is_target(one, target)) {
-            // Whom it is about stands in the target, not in the patch.
+            // `target` selects the object, so the name in the patch is ignored.
             let mut change = first.clone();
             *at(&mut change, &["metadata", "name"]) = one.object["metadata"]["name"].clone();
             apply(one, &change)?;
@@ -132,7 +133,7 @@ fn apply(one: &mut Resource, change: &Value) -> Result<(), String> {
     Ok(())
 }
 
-/// A patch may have given it another name.
+/// Records the current name, in case a patch renamed the object.
 fn note_name(one: &mut Resource) {
     let name = one.name().to_string();
     if !one.names.contains(&name) {
@@ -180,7 +181,7 @@ fn namespace(one: &mut Resource, namespace: &str) {
     }
 }
 
-/// Where a kind has templates of pods or jobs.
+/// The paths of a kind's pod and job templates.
 fn templates(kind: &str) -> &'static [&'static [&'static str]] {
     match kind {
         "CronJob" => &[&["spec", "jobTemplate"], &["spec", "jobTemplate", "spec", "template"]],
@@ -223,7 +224,7 @@ fn items<'a>(object: &'a mut Value, place: &str) -> impl Iterator<Item = &'a mut
     object.pointer_mut(place).and_then(Value::as_array_mut).into_iter().flatten()
 }
 
-/// Adds pairs to the map at a path, which need not be there.
+/// Adds pairs to the map at `path`, creating it if necessary.
 fn set(object: &mut Value, path: &[&str], pairs: &Value) {
     let Some(pairs) = pairs.as_object().filter(|pairs| !pairs.is_empty()) else { return };
     let place = at(object, path);
@@ -280,7 +281,7 @@ fn image(old: &str, wanted: &Value) -> Option<String> {
     let text = |name: &str| wanted[name].as_str().filter(|text| !text.is_empty());
     let (rest, digest) =
         old.split_once('@').map_or((old, None), |(rest, digest)| (rest, Some(digest)));
-    // A colon before a slash is that of a port.
+    // A colon before a slash starts a port, not a tag.
     let (name, tag) = match rest.rsplit_once(':') {
         Some((name, tag)) if !tag.contains('/') => (name, Some(tag)),
         _ => (rest, None),

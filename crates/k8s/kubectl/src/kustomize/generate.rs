@@ -64,7 +64,7 @@ impl Folder<'_> {
                 object[field] = data.into();
             }
         }
-        // Options of one generator go before those of all.
+        // A generator's own options override the global `generatorOptions`.
         let options = [&self.wanted["generatorOptions"], &wanted["options"]];
         for field in ["labels", "annotations"] {
             for (name, value) in options.iter().filter_map(|from| from[field].as_object()).flatten()
@@ -79,7 +79,7 @@ impl Folder<'_> {
         Ok(Resource { has_hash, ..Resource::new(object) })
     }
 
-    /// Names and contents, from environment files, files and the line itself.
+    /// Keys and values from env files, files and literals.
     fn pairs(&self, wanted: &Value) -> Result<Vec<(String, Vec<u8>)>, String> {
         let mut pairs = Vec::new();
         for file in texts(&wanted["envs"]).chain(wanted["env"].as_str()) {

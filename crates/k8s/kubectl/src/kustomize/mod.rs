@@ -1,7 +1,8 @@
-//! Kustomize: objects of a folder with a `kustomization.yaml`, put together and changed as it says (`kustomize/api`).
+//! Kustomize (`kustomize/api`): builds the objects of a directory with a `kustomization.yaml`.
 //!
-//! [`Folder`] is one such folder; what it builds goes through [`change`], and at last [`names`] makes references fit the
-//! names. Left out, and said so: components, replacements, variables, Helm charts, plugins, remote folders.
+//! [`Folder`] is one such directory. Its objects pass through the transformers in [`change`], and
+//! finally [`names`] updates name references. Rejected with an error: components, replacements,
+//! variables, Helm charts, plugins, remote bases.
 
 mod change;
 mod generate;
@@ -14,13 +15,13 @@ use posix::{Process, path};
 use crate::client::Resource as Kind;
 use crate::place::at;
 
-/// An object on its way.
+/// An object being built.
 #[derive(Clone, Debug)]
 struct Resource {
     object: Value,
-    /// What it was called, the first name first.
+    /// Every name it has had, starting with the original.
     names: Vec<String>,
-    /// A hash of its contents ends its name.
+    /// Whether its name gets a content hash suffix.
     has_hash: bool,
 }
 
@@ -47,7 +48,7 @@ impl Resource {
         *at(&mut self.object, &["metadata", "name"]) = name.into();
     }
 
-    /// Kustomize's own name for it: `Deployment.v1.apps/web.[noNs]`.
+    /// Kustomize's resource ID: `Deployment.v1.apps/web.[noNs]`.
     fn id(&self, name: &str) -> String {
         let or =
             |text: &str, other: &str| if text.is_empty() { other.into() } else { text.to_string() };
@@ -57,7 +58,7 @@ impl Resource {
     }
 }
 
-/// What a folder makes, and what there is to say about its `kustomization.yaml`.
+/// The built objects, and warnings about the `kustomization.yaml`.
 pub(crate) struct Built {
     pub(crate) objects: Vec<Value>,
     pub(crate) warnings: Vec<String>,
@@ -72,7 +73,7 @@ pub(crate) fn build(process: &Process, folder: &str) -> Result<Built, String> {
     Ok(Built { objects: resources.into_iter().map(|resource| resource.object).collect(), warnings })
 }
 
-/// `given` is how the path was written.
+/// Checks that `full` is a directory. `given` is the path as the user wrote it.
 fn confirm(process: &Process, given: &str, full: &str) -> Result<(), String> {
     let files = process.files();
     if !files.exists(full.as_bytes()) {
@@ -124,7 +125,7 @@ const ABSENT: &[&str] = &[
     "validators",
     "buildMetadata",
 ];
-/// Fields that have a successor.
+/// Deprecated fields and their replacements.
 const OLD: [(&str, &str); 4] = [
     ("bases", "resources"),
     ("commonLabels", "labels"),
@@ -132,7 +133,7 @@ const OLD: [(&str, &str); 4] = [
     ("patchesStrategicMerge", "patches"),
 ];
 
-/// A folder with what its `kustomization.yaml` says.
+/// A directory and its parsed `kustomization.yaml`.
 struct Folder<'a> {
     process: &'a Process,
     root: String,
@@ -189,12 +190,12 @@ impl<'a> Folder<'a> {
         }
         self.generate(&mut resources)?;
         self.change(&mut resources)?;
-        // `$patch: delete` leaves nothing.
+        // `$patch: delete` leaves an empty object.
         resources.retain(|one| one.object.as_object().is_some_and(|fields| !fields.is_empty()));
         Ok(resources)
     }
 
-    /// The objects of a file, or what another folder makes.
+    /// Adds the objects of a file, or the build output of another directory.
     fn add(
         &self,
         name: &str,
@@ -237,7 +238,7 @@ impl<'a> Folder<'a> {
         below().map_err(|why| format!("accumulation err='{file}': {why}"))
     }
 
-    /// A file of this folder.
+    /// Reads a file, which must be in or below this directory.
     fn read(&self, name: &str) -> Result<Vec<u8>, String> {
         let full = path::normal(self.root.as_bytes(), name).to_string();
         let files = self.process.files();
@@ -256,7 +257,7 @@ impl<'a> Folder<'a> {
     }
 }
 
-/// The objects of a file, those of lists one by one.
+/// The objects in a file, with lists flattened.
 fn objects(bytes: &[u8]) -> Result<Vec<Value>, String> {
     let mut objects = Vec::new();
     for document in Documents::new(&String::from_utf8_lossy(bytes)) {

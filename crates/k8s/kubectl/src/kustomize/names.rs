@@ -1,4 +1,4 @@
-//! The end of a build: hashes at the ends of names, references that follow the names, and the order of objects.
+//! The final build steps: appends name hashes, updates name references and sorts the objects.
 
 use apimachinery::{Value, kinds};
 use serde_json::json;
@@ -61,7 +61,7 @@ fn rank(kind: &str) -> usize {
     first.or(last.map(|at| FIRST.len() + 1 + at)).unwrap_or(FIRST.len())
 }
 
-/// Ten letters that follow from the contents. The name does not count.
+/// A ten-character hash of the contents, excluding the name.
 fn hash(object: &Value) -> String {
     let mut hashed = json!({"kind": object["kind"], "name": "", "data": object["data"]});
     if hashed["data"].is_null() {
@@ -74,7 +74,7 @@ fn hash(object: &Value) -> String {
     }
     let digest = pki::Digest::Sha256.of(apimachinery::json::compact(&hashed).as_bytes());
     let hex: String = digest.iter().take(5).map(|byte| format!("{byte:02x}")).collect();
-    // Digits that look like vowels become consonants, so that no hash is a word.
+    // Replace vowels and vowel-like digits with consonants, so that a hash cannot spell a word.
     let letter = |digit| match digit {
         '0' => 'g',
         '1' => 'h',
@@ -86,7 +86,7 @@ fn hash(object: &Value) -> String {
     hex.chars().map(letter).collect()
 }
 
-/// What kind of object a field names. `above` is the field around it.
+/// The kind that a reference field points to. `above` is the parent field.
 fn meant<'a>(above: &str, name: &str, sibling: Option<&'a str>) -> Option<&'a str> {
     Some(match (above, name) {
         ("configMapRef" | "configMapKeyRef" | "configMap", "name") => "ConfigMap",
@@ -104,7 +104,7 @@ fn meant<'a>(above: &str, name: &str, sibling: Option<&'a str>) -> Option<&'a st
     })
 }
 
-/// Puts the present names of objects in place of those that they had.
+/// Updates references to renamed objects.
 fn follow(value: &mut Value, above: &str, all: &[Resource], namespace: &str) {
     if let Value::Array(items) = value {
         items.iter_mut().for_each(|item| follow(item, above, all, namespace));

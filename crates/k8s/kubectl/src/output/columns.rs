@@ -47,7 +47,7 @@ impl CustomColumns {
         Self::new(&pairs, no_headers)
     }
 
-    /// Two lines: headings, and the paths below them.
+    /// Parses a two-line file: the headers, then their JSONPath expressions.
     pub(crate) fn parse_file(text: &str) -> Outcome<CustomColumns> {
         const FORM: &str = "Expected format is one line of space separated headers, one line of space separated column specs.";
         let mut lines = text.lines();

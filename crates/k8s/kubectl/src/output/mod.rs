@@ -1,4 +1,5 @@
-//! Objects as `-o` wants them: `genericclioptions.PrintFlags` and the printers of cli-runtime.
+//! Prints objects in the `-o` format, after `genericclioptions.PrintFlags` and cli-runtime's
+//! printers.
 //!
 //! Left out: KYAML.
 
@@ -40,19 +41,19 @@ enum Format {
 pub(crate) struct Printer {
     format: Format,
     shows_managed: bool,
-    /// Whether the objects are Go structs, whose JSON has an order of its own.
+    /// Whether to print JSON fields in Go struct order.
     is_typed: bool,
     printed: Cell<u32>,
 }
 
-/// Formats of `get`, which has more of them.
+/// `get` supports more formats than other commands.
 const GET_FORMATS: &str = "custom-columns,custom-columns-file,go-template,go-template-file,json,jsonpath,\
                            jsonpath-as-json,jsonpath-file,kyaml,name,template,templatefile,wide,yaml";
 const FORMATS: &str = "go-template,go-template-file,json,jsonpath,jsonpath-as-json,jsonpath-file,kyaml,name,template,\
                        templatefile,yaml";
 
 impl Printer {
-    /// What `-o` and `--template` ask for; without them a line that tells the operation.
+    /// The printer for `-o` and `--template`. The default prints the object's name and `operation`.
     pub(crate) async fn new(context: &Context, operation: &str) -> Outcome<Printer> {
         let given = context.flags.text("output");
         let template = context.flags.text("template");
@@ -78,7 +79,7 @@ impl Printer {
         Ok(Printer { format, shows_managed, is_typed: false, printed: Cell::new(0) })
     }
 
-    /// The same with the formats that `get` has beside them.
+    /// Like `new`, with the additional formats of `get`.
     pub(crate) async fn of_get(context: &Context) -> Outcome<Printer> {
         let output = context.flags.text("output");
         let no_headers = context.flags.bool("no-headers");
@@ -159,7 +160,7 @@ fn hide_managed_fields(object: &mut Value) {
     }
 }
 
-/// `pod/x`, with what was done to it; a line for each item of a list.
+/// `pod/x` followed by the operation, with one line per item of a list.
 fn names(object: &Value, operation: &str) -> String {
     if let Some(items) = object["items"].as_array() {
         return items.iter().map(|item| names(item, operation)).collect();

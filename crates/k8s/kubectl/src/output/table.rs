@@ -1,6 +1,7 @@
-//! Tables as the server makes them, with the columns that kubectl adds: `printers.HumanReadablePrinter`.
+//! Prints server-side tables with the columns that kubectl adds, after
+//! `printers.HumanReadablePrinter`.
 //!
-//! A server that makes none is helped out: each object has a name and an age.
+//! If the server returns no table, the fallback shows each object's name and age.
 
 use apimachinery::Value;
 use apimachinery::age::{human, parse_time};
@@ -11,13 +12,13 @@ use serde_json::json;
 use crate::context::Context;
 use crate::failure::{Failure, Outcome};
 
-/// What stands in a table beside its own columns, and what does not.
+/// Options that add or hide columns and headers.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Options {
     pub(crate) wide: bool,
     pub(crate) no_headers: bool,
     pub(crate) with_namespace: bool,
-    /// `oven.bakery.example`, to stand before names.
+    /// The prefix of names, such as `oven.bakery.example`.
     pub(crate) kind: Option<String>,
     pub(crate) labels: Vec<String>,
     pub(crate) show_labels: bool,
@@ -37,11 +38,11 @@ impl Options {
     }
 }
 
-/// Rows of one kind, as text; the widths of columns stay for what comes later.
+/// Formats the rows of one kind. Column widths carry over to later rows.
 pub(crate) struct Printer {
     options: Options,
     columns: Columns,
-    /// Of the first table; later ones may leave them out.
+    /// The column definitions of the first table. Later tables may omit them.
     definitions: Vec<Value>,
 }
 
@@ -50,7 +51,7 @@ impl Printer {
         Printer { options, columns: Columns::new(6, 3).remembering(), definitions: Vec::new() }
     }
 
-    /// The rows of a table, with its head if it is the first. `event` stands before each.
+    /// Formats a table's rows, with a header the first time. `event` is an optional first column.
     pub(crate) fn text(&mut self, table: &Value, event: Option<&str>) -> String {
         let given = table["columnDefinitions"].as_array().filter(|columns| !columns.is_empty());
         let rows = table["rows"].as_array().map_or(&[][..], Vec::as_slice);
@@ -73,7 +74,7 @@ impl Printer {
         self.columns.align(&text)
     }
 
-    /// Which of a row's cells are shown.
+    /// The visible columns and their indexes.
     fn shown(&self) -> impl Iterator<Item = (usize, &Value)> {
         let is_shown = |(_, column): &(usize, &Value)| {
             self.options.wide || column["priority"].as_i64().unwrap_or(0) == 0
@@ -147,7 +148,7 @@ fn cell(value: &Value) -> String {
     text.replace('\u{1b}', "^[")
 }
 
-/// The table of an answer that is none.
+/// Converts a response to a table, unless it already is one.
 pub(crate) fn table(context: &Context, answer: Value) -> Value {
     if answer["kind"] == "Table" {
         return answer;
@@ -172,7 +173,7 @@ pub(crate) fn table(context: &Context, answer: Value) -> Value {
     })
 }
 
-/// How long ago a moment was, as `duration.HumanDuration` tells it.
+/// The age of a timestamp, formatted like `duration.HumanDuration`.
 pub(crate) fn age(context: &Context, moment: &str) -> String {
     let now_s = i64::try_from(context.process.kernel.wall_us() / 1_000_000).unwrap_or(i64::MAX);
     match parse_time(moment) {
@@ -181,7 +182,7 @@ pub(crate) fn age(context: &Context, moment: &str) -> String {
     }
 }
 
-/// `--sort-by`, with the errors for a path that finds nothing.
+/// Sorts for `--sort-by`. Fails if no item has the field.
 pub(crate) fn sorted(path: &str, items: &mut [Value], part: fn(&Value) -> &Value) -> Outcome {
     let field = super::columns::relaxed(path)?;
     let template = apimachinery::jsonpath::Template::parse(&field)?.allow_missing(true);
@@ -203,7 +204,7 @@ pub(crate) fn sorted(path: &str, items: &mut [Value], part: fn(&Value) -> &Value
     Ok(())
 }
 
-/// What is not there comes first, then what is null (`isLess`).
+/// Missing values sort first, then nulls (`isLess`).
 fn order(a: Option<&Value>, b: Option<&Value>) -> std::cmp::Ordering {
     use std::cmp::Ordering;
     match (a, b) {
@@ -251,7 +252,7 @@ mod tests {
     }
 
     #[test]
-    fn rows_are_sorted_by_what_a_field_is_worth() {
+    fn rows_are_sorted_by_field_value() {
         let order = |values: &[Value]| -> Vec<String> {
             let mut items: Vec<Value> = values.iter().map(|value| json!({"at": value})).collect();
             items.push(json!({}));

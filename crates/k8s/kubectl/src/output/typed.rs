@@ -1,11 +1,11 @@
-//! JSON of a Go struct: its fields are in the order of their declaration, those of maps in order of bytes.
+//! Serialises JSON like a Go struct: struct fields in declaration order, map keys in byte order.
 
 use apimachinery::Value;
 use apimachinery::json::{compact, indented};
 use apimachinery::kinds::{Shape, Type, kind};
 use golang::json::string;
 
-/// An object over several lines. One of a kind that Go does not know is in order of bytes.
+/// Indented JSON. The fields of an unknown kind are in byte order.
 pub(super) fn json(object: &Value) -> String {
     let text = |name: &str| object[name].as_str().unwrap_or_default();
     match kind(text("apiVersion"), text("kind")) {
@@ -42,7 +42,7 @@ fn write(value: &Value, of: Option<&'static Type>, depth: usize, text: &mut Stri
                 declared(of, &mut names);
             }
             let is_known = |name: &str| names.iter().any(|(known, _)| *known == name);
-            // A map's values may be structs of their own.
+            // A map's values may themselves be structs.
             let others =
                 fields.keys().filter(|name| !is_known(name)).map(|name| (name.as_str(), None));
             let mut others: Vec<_> = others.collect();
@@ -63,7 +63,7 @@ fn write(value: &Value, of: Option<&'static Type>, depth: usize, text: &mut Stri
     }
 }
 
-/// The fields of a struct, those that are inline in their place, each with the struct that it holds.
+/// Collects a struct's fields and their struct types, expanding inline fields in place.
 fn declared(of: &'static Type, names: &mut Vec<(&str, Option<&'static Type>)>) {
     for field in &of.fields {
         match (field.name, &field.shape) {

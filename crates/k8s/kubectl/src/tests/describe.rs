@@ -1,4 +1,4 @@
-//! What `describe` says about the objects of a small world.
+//! Tests `describe` against a fake API server.
 
 use std::task::{Context, Poll, Waker};
 
@@ -10,7 +10,7 @@ use super::{compare, recordings, words};
 use crate::client::{Api, Failure};
 use crate::describe::Describer;
 
-/// Objects as a server would give them out. Selectors know `=` and `!=`.
+/// The objects of a fake API server. Selectors support `=` and `!=`.
 struct World(Vec<Value>);
 
 fn at<'v>(object: &'v Value, path: &str) -> &'v str {
@@ -24,7 +24,7 @@ fn unescaped(text: &str) -> String {
 }
 
 impl World {
-    /// The objects of a list, in the order in which a server sends their fields.
+    /// Parses a list, sorting fields as a server does.
     fn read(text: &str) -> World {
         let mut list: Value = serde_json::from_str(text).expect("is JSON");
         list.sort_all_objects();
@@ -85,7 +85,7 @@ impl Api for World {
     }
 }
 
-/// The object that a command such as `describe svc web` is about.
+/// The object that a command such as `describe svc web` targets.
 fn find<'w>(world: &'w World, words: &[String]) -> Option<&'w Value> {
     let [resource, name, ..] = words else { return None };
     let kind = match &resource[..] {
@@ -129,7 +129,7 @@ fn a_workload_is_described_as_recorded() {
     println!("{count} descriptions are the same");
 }
 
-/// The texts are kubectl 1.36's; 1.37 says more about probes.
+/// The transcript is from kubectl 1.36. 1.37 prints more about probes.
 #[test]
 #[expect(clippy::disallowed_methods, reason = "recordings lie on the disk of whoever tests")]
 fn a_cluster_is_described_as_in_the_transcript() {
@@ -148,7 +148,7 @@ fn a_cluster_is_described_as_in_the_transcript() {
         let expected = rest.split("\n\n$ ").next().unwrap_or_default();
         let expected = expected.replace('#', "").replace("success=", "successThreshold=");
         let expected = expected.replace("failure=", "failureThreshold=");
-        // 1.37 does not say either whether information about the pod is optional.
+        // 1.37 also omits the `Optional` line for the downward API.
         let own = "    DownwardAPI:             true\n";
         let expected = expected.replace(&format!("{own}    Optional:                false\n"), own);
         // 2026-11-21T01:23:53Z
@@ -161,7 +161,7 @@ fn a_cluster_is_described_as_in_the_transcript() {
     println!("{count} descriptions are the same");
 }
 
-/// Recorded with kubectl 1.37.2 and a small server that gives out the same objects.
+/// Recorded with kubectl 1.37.2 against a stub server with the same objects.
 #[test]
 fn all_kinds_are_described_as_recorded() {
     let world = World::read(include_str!("../../tests/fixtures/kinds.json"));
@@ -178,7 +178,7 @@ fn all_kinds_are_described_as_recorded() {
     }
 }
 
-/// Every field of every object once holds what does not belong there.
+/// Replaces fields, one at a time, with values of the wrong type.
 #[test]
 fn objects_of_any_shape_are_described() {
     let odd = [json!(3), json!("é".repeat(200)), json!([3]), json!({"a": [null]}), json!(null)];

@@ -32,7 +32,7 @@ fn files() -> Files {
     ])
 }
 
-/// Runs a command line; the error has its prefix.
+/// Runs a generator command line. Returns its result and the parsed flags.
 fn run(mut line: &[String]) -> (Result<Vec<Value>, String>, FlagSet) {
     let (generator, shared) = match line[0] == "run" {
         true => (&RUN, groups::RUN),
@@ -73,7 +73,7 @@ fn run(mut line: &[String]) -> (Result<Vec<Value>, String>, FlagSet) {
 fn check(path: &str) {
     let mut count = 0;
     for recorded in recordings(path) {
-        // A line may prepare files first, which this test has already.
+        // Skip commands that create files first. The test already has those files.
         let command = recorded.command.rsplit("; ").next().unwrap_or_default();
         let Some(words) = words(command).filter(|words| words[0] == "kubectl") else { continue };
         if !words.iter().any(|word| word.starts_with("--dry-run")) {
@@ -131,7 +131,7 @@ fn pods_are_run_as_recorded() {
 
 /// Recorded with kubectl 1.37.2.
 #[test]
-fn odd_words_are_answered_as_recorded() {
+fn unusual_arguments_match_the_recording() {
     let recorded = format!("\n{}", include_str!("../../tests/fixtures/manifests.txt"));
     for part in recorded.split("\n$ ").skip(1) {
         let (line, expected) = part.split_once('\n').expect("is a line");

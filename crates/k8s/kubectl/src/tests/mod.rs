@@ -1,5 +1,5 @@
-//! Recordings of the real kubectl as tests: the commands of `conformance/public-kube`, which lies beside the
-//! repository's folder on machines that have it. Elsewhere these tests say so and pass.
+//! Tests against recordings of the real kubectl in `conformance/public-kube`, which is outside the
+//! repository. Without the recordings these tests print a note and pass.
 
 mod describe;
 mod generate;
@@ -7,7 +7,7 @@ mod whole;
 
 use std::collections::BTreeMap;
 
-/// A command and what the real one answered.
+/// A command and the real kubectl's output.
 struct Recorded {
     command: String,
     /// Lines of a here-document, if it reads one.
@@ -55,7 +55,8 @@ fn parse(text: &str) -> Vec<Recorded> {
     all
 }
 
-/// The words of a simple command as a shell parts them; none for one with pipes and the like.
+/// Splits a simple command into words like a shell. `None` if it has pipes, redirections or
+/// expansions.
 fn words(command: &str) -> Option<Vec<String>> {
     let mut words = Vec::new();
     let (mut word, mut quote) = (None::<String>, None);
@@ -75,7 +76,7 @@ fn words(command: &str) -> Option<Vec<String>> {
     Some(words)
 }
 
-/// Fails with both texts where they differ; `[..]` stands for anything in a line.
+/// Asserts that the texts match. `[..]` matches anything within a line.
 fn compare(command: &str, output: &str, expected: &str) {
     let (mut lines, mut wanted) = (output.lines(), expected.lines());
     loop {

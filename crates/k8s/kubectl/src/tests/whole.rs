@@ -1,11 +1,12 @@
-//! All of the real kubectl's commands and flags: each is known here, or is said to be not in this lab. `--nocapture`
-//! shows which.
+//! Checks that every command and flag of the real kubectl is either implemented or reported as not
+//! in this lab. Run with `--nocapture` for the lists.
 
 use crate::cobra::{Run, find};
 use crate::commands;
 use crate::commands::absent::{IDLE, given, is_absent};
 
-/// The commands of kubectl 1.37.2, each with its own flags: `name/letter`, and `?` behind those that it hides.
+/// The commands of kubectl 1.37.2 with their own flags, as `name/letter`. A trailing `?` marks a
+/// hidden flag.
 const ALL: &str = include_str!("../../tests/fixtures/commands.txt");
 
 #[test]
@@ -18,7 +19,7 @@ fn every_command_and_flag_is_known_or_named_as_absent() {
         let words: Vec<String> = path.split(' ').skip(1).map(String::from).collect();
         let found = match find(&root, &words) {
             Ok(found) if found.path == path => found,
-            // Those below a command that is not there are not there either.
+            // Subcommands of an unimplemented command are unimplemented too.
             Ok(found) if matches!(found.command.run, Run::Absent) => {
                 absent.push(path);
                 continue;
@@ -59,7 +60,7 @@ fn every_command_and_flag_is_known_or_named_as_absent() {
 }
 
 #[test]
-fn what_is_absent_is_refused_by_name() {
+fn unimplemented_flags_are_rejected_by_name() {
     let root = commands::tree();
     for (line, told) in [
         ("get pods --proxy-url=x", Some("--proxy-url")),

@@ -1,4 +1,4 @@
-//! `set-cluster`, `set-credentials`, `set-context`: a stanza from flags.
+//! `set-cluster`, `set-credentials`, `set-context`: build a kubeconfig entry from flags.
 
 use apimachinery::Value;
 
@@ -50,13 +50,13 @@ pub(super) async fn set_cluster(context: &Context) -> Outcome {
     context.out(format!("Cluster \"{name}\" set.\n")).await
 }
 
-/// A file by its path, or its bytes with `--embed-certs`.
+/// Stores a file's path, or its contents with `--embed-certs`.
 fn set_file(context: &Context, stanza: &mut Stanza, field: &str) -> Outcome {
     let name = context.flags.text(field);
     let data = format!("{field}-data");
     let path = context.process.path(name);
     if !context.flags.bool("embed-certs") {
-        // Below the kubeconfig's folder a path starts there.
+        // A path under the kubeconfig's directory is stored relative to that directory.
         let file = match stanza.origin.as_str() {
             "" => super::file(context),
             origin => origin.to_string(),
@@ -149,7 +149,7 @@ pub(super) async fn set_user(context: &Context) -> Outcome {
     context.out(format!("User \"{name}\" set.\n")).await
 }
 
-/// Programs and providers that know credentials. They are kept, though nothing here asks them.
+/// Exec plugins and auth providers. They are stored but never run.
 fn set_helpers(context: &Context, user: &mut Stanza) -> Outcome {
     let flags = &context.flags;
     let mut exec = user.fields.get("exec").cloned().unwrap_or_else(

@@ -1,4 +1,4 @@
-//! Clusters, users and contexts by name: told, chosen, renamed and deleted.
+//! Lists, selects, renames and deletes clusters, users and contexts.
 
 use golang::tabwriter::Columns;
 

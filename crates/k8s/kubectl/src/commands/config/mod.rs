@@ -1,4 +1,4 @@
-//! `kubectl config`: kubeconfig files, read and changed.
+//! `kubectl config`: reads and edits kubeconfig files.
 
 mod entries;
 mod lists;
@@ -34,7 +34,7 @@ pub(super) fn command() -> Command {
     ])
 }
 
-/// The kubeconfig as it is now. One that is missing is empty.
+/// Loads the kubeconfig. A missing file counts as empty.
 fn load(context: &Context) -> Outcome<Config> {
     Ok(context.paths().load_what_is_there(&context.process)?)
 }
@@ -43,12 +43,12 @@ fn save(context: &Context, old: &Config, new: &Config) -> Outcome {
     Ok(context.paths().save(&context.process, old, new)?)
 }
 
-/// The file that messages name.
+/// The kubeconfig path to show in messages.
 fn file(context: &Context) -> String {
     context.paths().default_file(&context.process).to_string()
 }
 
-/// So many words and no others.
+/// The arguments, if there are exactly `N`.
 fn words<const N: usize>(context: &Context) -> Outcome<[&str; N]> {
     let words: Vec<&str> = context.words.iter().map(String::as_str).collect();
     let given = words.join(" ");

@@ -1,4 +1,4 @@
-//! `set` and `unset`: one value, by a path of names such as `contexts.day.namespace`.
+//! `set` and `unset`: change one value, addressed by a path such as `contexts.day.namespace`.
 
 use apimachinery::Value;
 
@@ -86,7 +86,8 @@ fn apply(config: &mut Config, property: &str, value: Option<&str>, is_raw: bool)
     Ok(())
 }
 
-/// Names may have dots in them: one ends where a field's name follows.
+/// Splits a path into entry name and field. A name may contain dots, so it ends at the first known
+/// field name.
 fn name_and_field<'f>(path: &str, fields: &'f [Field]) -> (String, Option<&'f Field>) {
     let parts: Vec<&str> = path.split('.').collect();
     for (at, part) in parts.iter().enumerate().skip(1) {

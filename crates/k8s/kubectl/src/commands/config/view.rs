@@ -1,4 +1,4 @@
-//! `kubectl config view`: what the files come to, without secrets unless they are asked for.
+//! `kubectl config view`: prints the merged kubeconfig, with secrets redacted by default.
 
 use apimachinery::Value;
 
@@ -33,7 +33,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
     printer.print(context, &config.to_value()).await
 }
 
-/// Only what the current context needs.
+/// Keeps only the entries that the current context uses.
 fn minify(config: &mut Config) -> Outcome {
     if config.current.is_empty() {
         return Err("current-context must exist in order to minify".into());
@@ -54,7 +54,7 @@ fn minify(config: &mut Config) -> Outcome {
     Ok(())
 }
 
-/// Files are replaced by what is in them.
+/// Replaces file references with the files' contents.
 fn flatten(context: &Context, config: &mut Config) -> Outcome {
     for (list, _, fields) in KINDS {
         for stanza in config.stanzas_mut(list).values_mut() {

@@ -1,5 +1,5 @@
-//! `kubectl explain`: what a kind's fields are, from the OpenAPI documents that the server has of its versions
-//! (`pkg/cmd/explain`, `pkg/explain/v2`). Left out: the older documents that `-o plaintext-openapiv2` is about.
+//! `kubectl explain`: documents a kind's fields from the server's OpenAPI v3 documents
+//! (`pkg/cmd/explain`, `pkg/explain/v2`). Left out: OpenAPI v2 (`-o plaintext-openapiv2`).
 
 mod render;
 
@@ -40,11 +40,11 @@ pub(super) async fn run(context: &Context) -> Outcome {
     }
     let (kind, fields) = word.split_once('.').unwrap_or((word, ""));
     let Some(mut resource) = discovery.find(kind).cloned() else {
-        // One of the errors that kubectl prints as they are.
+        // kubectl prints this error without the `error: ` prefix.
         context.err(format!("the server doesn't have a resource type \"{kind}\"\n")).await?;
         return Err(Failure::Silent(1));
     };
-    // The group may stand behind the name.
+    // The resource name may be followed by its group.
     let full = resource.full_name();
     let fields = match word.strip_prefix(&full) {
         Some(rest) if !resource.group.is_empty() => rest.trim_start_matches('.'),
@@ -86,7 +86,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
     }
 }
 
-/// What the server says about a version of a group.
+/// The OpenAPI document of the resource's group version.
 async fn document(client: &Client, resource: &Resource) -> Outcome<Value> {
     let paths = client.object(Request::get("/openapi/v3")).await?;
     let (root, group) = match resource.group.is_empty() {

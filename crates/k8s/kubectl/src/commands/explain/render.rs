@@ -1,24 +1,24 @@
-//! The text about a schema: kubectl's `plaintext` template of `pkg/explain/v2`.
+//! Renders a schema like the `plaintext` template of kubectl's `pkg/explain/v2`.
 
 use apimachinery::Value;
 
-/// What is to be told.
+/// The field to explain and the output options.
 pub(super) struct Asked<'a> {
-    /// The way to the field.
+    /// The path to the field.
     pub(super) fields: Vec<&'a str>,
     pub(super) is_recursive: bool,
-    /// How far down; zero has no end.
+    /// The maximum depth. Zero means unlimited.
     pub(super) depth: i64,
 }
 
 /// The schemas of a document, which refer to each other.
 pub(super) struct Schemas<'a> {
     all: &'a Value,
-    /// Of Kubernetes' own types, which a real server describes where the lab's does not.
+    /// Whether these are built-in types, whose descriptions the lab's server omits.
     is_built_in: bool,
 }
 
-/// The references that were followed on the way to a schema.
+/// The references followed to reach a schema, for cycle detection.
 type Way<'a> = Vec<&'a str>;
 
 impl<'a> Schemas<'a> {
@@ -26,7 +26,7 @@ impl<'a> Schemas<'a> {
         Schemas { all: &document["components"]["schemas"], is_built_in }
     }
 
-    /// What stands in place of a description.
+    /// The placeholder for a missing description.
     fn lacking(&self, usual: &'static str) -> &'static str {
         if self.is_built_in { "<its description is not in this lab>" } else { usual }
     }
@@ -39,21 +39,21 @@ impl<'a> Schemas<'a> {
         self.all.as_object()?.values().find(is_its)
     }
 
-    /// The schema that another one means, and the name by which it does.
+    /// Follows a schema's `$ref`. Returns the target and the reference.
     fn resolve(&self, schema: &'a Value) -> (&'a Value, &'a str) {
         let reference = schema["$ref"].as_str().unwrap_or_default();
         let name = reference.rsplit('/').next().unwrap_or_default();
         (self.all.get(name).unwrap_or(schema), reference)
     }
 
-    /// What is behind a schema that is none of an object: the items of a list, the values of a map, all others.
+    /// The subschemas of a non-object schema: `allOf` parts, array items and map values.
     fn inner(schema: &'a Value) -> impl Iterator<Item = &'a Value> {
         let parts = schema["allOf"].as_array().into_iter().flatten();
         let values = Some(&schema["additionalProperties"]).filter(|values| values.is_object());
         parts.chain(schema.get("items")).chain(values)
     }
 
-    /// Nothing if there is no such field.
+    /// Returns `None` if there is no such field.
     pub(super) fn explain(&self, schema: &'a Value, asked: &Asked) -> Option<String> {
         self.follow(schema, &asked.fields, &Way::new(), asked)
     }
@@ -173,7 +173,7 @@ impl<'a> Schemas<'a> {
         text + "\n"
     }
 
-    /// What a value of a schema is, in a word: `string`, `[]Object`, `map[string]string`, `ObjectMeta`.
+    /// The type name of a schema: `string`, `[]Object`, `map[string]string`, `ObjectMeta`.
     fn kind(&self, schema: &'a Value) -> String {
         let or_object = |kind: &Value| match kind.as_str() {
             None | Some("" | "object") => "Object".to_string(),
@@ -221,13 +221,13 @@ fn documents(links: &Value, indent: usize) -> String {
     text
 }
 
-/// Wrapped, then indented, lines without text as well.
+/// Wraps the text, then indents every line, including empty ones.
 fn block(text: &str, width: usize, indent: usize) -> String {
     let indent = " ".repeat(indent);
     format!("{indent}{}", wrap(text, width).replace('\n', &format!("\n{indent}")))
 }
 
-/// Breaks lines at blanks, as `go-wordwrap` does: what is too long by itself stays whole.
+/// Wraps at whitespace like `go-wordwrap`. Overlong words are not split.
 fn wrap(text: &str, width: usize) -> String {
     let lines: Vec<String> = text.split('\n').map(|line| wrap_line(line, width)).collect();
     lines.join("\n")
@@ -279,7 +279,7 @@ mod tests {
     }
 
     #[test]
-    fn fields_are_told_with_their_types() {
+    fn fields_are_listed_with_their_types() {
         let document = json!({"components": {"schemas": {"example.Oven": {
             "properties": {
                 "heat": {"type": "integer", "description": "Degrees."},

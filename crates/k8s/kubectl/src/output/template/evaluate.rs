@@ -1,4 +1,4 @@
-//! A template filled from an object.
+//! Evaluates a template against an object.
 
 use std::cmp::Ordering;
 
@@ -8,7 +8,7 @@ use apimachinery::jsonpath::go_text;
 
 use super::{Branch, GoTemplate, Node, Operand, Pipe};
 
-/// Go's functions and kubectl's two.
+/// Go's built-in functions, plus kubectl's `exists` and `base64decode`.
 pub(super) const FUNCTIONS: &[&str] = &[
     "and",
     "base64decode",
@@ -42,7 +42,7 @@ pub(super) fn run(template: &GoTemplate, object: &Value) -> Result<String, Strin
     Ok(run.text)
 }
 
-/// A value, or none where there is no such thing.
+/// A value, or `None` for a missing one.
 type Found = Option<Value>;
 
 enum Flow {
@@ -207,7 +207,7 @@ impl Run {
     }
 }
 
-/// As an action prints it.
+/// Formats a value as an action prints it.
 fn shown(value: &Found) -> String {
     match value {
         None | Some(Value::Null) => "<no value>".into(),
@@ -302,7 +302,7 @@ fn call(name: &str, arguments: Vec<Found>) -> Result<Found, String> {
             let mut printed = String::new();
             let is_text = |value: &Found| matches!(value, Some(Value::String(_)));
             for (at, value) in arguments.iter().enumerate() {
-                // Two neighbours of which none is text are kept apart.
+                // Go adds a space between operands if neither is a string.
                 if at > 0 && !is_text(value) && !is_text(&arguments[at - 1]) {
                     printed.push(' ');
                 }

@@ -1,4 +1,4 @@
-//! From text to tokens.
+//! The template lexer.
 
 use apimachinery::Value;
 
@@ -21,7 +21,7 @@ pub(super) enum Token {
     Assign {
         declares: bool,
     },
-    /// Between two operands. Nothing else needs it.
+    /// Whitespace, which matters only between operands.
     Blank,
 }
 
@@ -70,7 +70,7 @@ pub(super) fn lex(text: &str) -> Result<Vec<Token>, String> {
     Ok(tokens)
 }
 
-/// What stands between the braces; gives what follows, and whether its blanks are to go.
+/// Lexes one action. Returns the remaining text and whether to trim its leading whitespace.
 fn action<'t>(
     text: &'t str,
     line: usize,

@@ -1,7 +1,8 @@
-//! `-o go-template`: Go's `text/template` over an object, with kubectl's two functions beside Go's own.
+//! `-o go-template`: Go's `text/template`, with kubectl's two additional functions.
 //!
-//! There are fields, variables, pipelines, `if`, `with`, `range`, `else`, `break`, `continue`, comments and trimmed blanks.
-//! Left out: `define`, `template` and `block`, methods, `call`, complex numbers.
+//! Supports fields, variables, pipelines, `if`, `with`, `range`, `else`, `break`, `continue`,
+//! comments and whitespace trimming. Left out: `define`, `template` and `block`, methods, `call`,
+//! complex numbers.
 
 mod evaluate;
 mod lex;
@@ -35,7 +36,7 @@ struct Pipe {
     variables: Vec<String>,
     /// `:=` and not `=`.
     declares: bool,
-    /// Each a function or value and its arguments.
+    /// Each command is a function or value, followed by its arguments.
     commands: Vec<Vec<Operand>>,
 }
 
@@ -48,7 +49,7 @@ enum Operand {
     Variable(String),
     Function(String),
     Pipe(Box<Pipe>),
-    /// `.a.b` behind any other.
+    /// A field chain such as `.a.b` on another operand.
     Fields(Box<Operand>, Vec<String>),
 }
 
@@ -61,7 +62,7 @@ pub(crate) struct GoTemplate {
 }
 
 impl GoTemplate {
-    /// The error is Go's, with the template's name.
+    /// Errors match Go's, including the template name.
     pub(crate) fn parse(text: &str) -> Result<GoTemplate, String> {
         let nodes = parse::parse(lex::lex(text)?)?;
         Ok(GoTemplate { nodes, allows_missing: true })
@@ -87,7 +88,7 @@ mod tests {
     }
 
     #[test]
-    fn templates_are_filled_as_go_fills_them() {
+    fn templates_evaluate_as_in_go() {
         for (template, text) in [
             ("{{.name}} {{ .count }}{{\"\\n\"}}", "web 3\n"),
             ("{{range .items}}{{.name}} {{end}}", "a b "),

@@ -1,10 +1,10 @@
-//! From tokens to nodes.
+//! The template parser.
 
 use super::evaluate::FUNCTIONS;
 use super::lex::{Token, error};
 use super::{Branch, Node, Operand, Pipe};
 
-/// Nested deeper than this no template is, and the stack has an end.
+/// The nesting limit, which prevents a stack overflow.
 const DEPTH_MAX: u32 = 64;
 
 pub(super) fn parse(tokens: Vec<Token>) -> Result<Vec<Node>, String> {
@@ -17,11 +17,11 @@ pub(super) fn parse(tokens: Vec<Token>) -> Result<Vec<Node>, String> {
     }
 }
 
-/// What ended a list of nodes.
+/// The terminator of a list of nodes.
 enum End {
     Input,
     Word,
-    /// The parser stands behind the word.
+    /// The `else` keyword has been consumed.
     Else,
 }
 

@@ -1,27 +1,27 @@
-//! What to do next, from the learner's own results: spaced repetition, where time is the number of
-//! drills done since.
+//! Chooses the next drill from the learner's results by spaced repetition, with time measured in
+//! drills done.
 //!
-//! A pattern climbs a stair with each pass without help, stays with a pass with the hint, and falls to
-//! the ground when it was skipped or its solution shown. The higher it stands, the more drills lie
-//! between. What is due comes first, at most every second time while there are new ones; new ones
-//! come from a topic that was done least. The seed decides among equals.
+//! A pattern moves up one level with each unaided pass, keeps its level after a pass with the hint,
+//! and drops to level 0 if it was skipped or its solution was shown. Higher levels have longer
+//! intervals. Due patterns come first, but while new ones remain at most every second drill is a
+//! repeat. New ones come from the least practised topic. The seed breaks ties.
 
 use frame::{DrillOutcome, DrillReply, DrillWish};
 
 use crate::values::hash;
 use crate::{Api, Pattern, patterns};
 
-/// Drills between two looks at a pattern that stands on each stair.
+/// The repetition interval of each level, in drills.
 const GAPS: [usize; 5] = [3, 8, 20, 50, 120];
 
-/// How a pattern stands.
+/// The learner's progress on a pattern.
 struct Standing {
     pattern: &'static Pattern,
-    /// None: never done.
+    /// The level. `None` if the pattern has never been done.
     stair: Option<usize>,
-    /// Drills since it was done last.
+    /// The number of drills since it was last done.
     since: usize,
-    /// The last time it was not passed without help.
+    /// Whether the last attempt failed or needed the hint.
     wanting: bool,
 }
 
@@ -37,7 +37,7 @@ fn standings(wish: &DrillWish) -> Vec<Standing> {
         3 => pattern.api != Api::V2,
         _ => true,
     };
-    // Without a profile all are meant.
+    // An empty profile matches every pattern.
     let in_profile = |pattern: &Pattern| {
         wish.profile.is_empty() || pattern.profiles.contains(&wish.profile.as_str())
     };
@@ -62,7 +62,7 @@ fn standings(wish: &DrillWish) -> Vec<Standing> {
     patterns().filter(wanted).map(standing).collect()
 }
 
-/// The drill to do next. None only when there are none of that API.
+/// The next drill. `None` only if no pattern matches the API and profile.
 pub(crate) fn next(wish: &DrillWish, seed: u64) -> Option<&'static Pattern> {
     let standings = standings(wish);
     let last = wish.results.last().map(|result| result.drill.as_str());
@@ -80,7 +80,7 @@ pub(crate) fn next(wish: &DrillWish, seed: u64) -> Option<&'static Pattern> {
     };
     let new = standings.iter().filter(|standing| standing.stair.is_none());
     let new = new.min_by_key(|standing| {
-        // Every drill that is easy for its topic comes before the next round.
+        // Take the least practised topic first, then its shortest drill.
         (done_of(standing.pattern.topic), standing.pattern.minutes, chance(standing.pattern))
     });
     let was_repeat = last
@@ -89,13 +89,13 @@ pub(crate) fn next(wish: &DrillWish, seed: u64) -> Option<&'static Pattern> {
         (Some(_), Some(new)) if was_repeat => Some(new),
         (Some(due), _) => Some(due),
         (None, Some(new)) => Some(new),
-        // All is known and nothing is due: what was seen longest ago.
+        // Nothing is new or due, so take the least recently done.
         (None, None) => standings.iter().max_by_key(|s| (s.since, chance(s.pattern))),
     };
     chosen.map(|standing| standing.pattern)
 }
 
-/// What is to be repeated: what was last not passed without help, the longest ago first.
+/// The drills to repeat: those whose last attempt failed or needed the hint, oldest first.
 pub(crate) fn repeat(wish: &DrillWish) -> DrillReply {
     let standings = standings(wish);
     let mut wanting: Vec<&Standing> = standings.iter().filter(|s| s.wanting).collect();
@@ -119,7 +119,7 @@ mod tests {
         DrillResult { drill: drill.into(), outcome }
     }
 
-    /// Does so many drills, all with the same outcome.
+    /// Completes `count` drills, all with the same outcome.
     fn run(count: usize, outcome: DrillOutcome) -> DrillWish {
         let mut wish = DrillWish::default();
         for round in 0..count {
@@ -139,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn what_failed_comes_again_soon_and_never_at_once() {
+    fn a_failed_drill_repeats_soon_but_not_immediately() {
         let mut wish = run(1, DrillOutcome::Failed);
         let failed = wish.results[0].drill.clone();
         assert_eq!(repeat(&wish).repeat[0].0, failed);
@@ -167,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn an_api_can_be_asked_for() {
+    fn drills_can_be_filtered_by_api() {
         for api in [2, 3] {
             let mut wish = DrillWish { api, ..DrillWish::default() };
             for round in 0..40 {
@@ -183,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn the_choice_is_the_seeds() {
+    fn the_seed_determines_the_choice() {
         let first = |seed| next(&DrillWish::default(), seed).expect("there are drills").id;
         assert_eq!(first(5), first(5));
         let firsts: std::collections::BTreeSet<_> = (0..30).map(first).collect();

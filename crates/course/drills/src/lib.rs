@@ -1,12 +1,13 @@
-//! Drills: short random tasks over the commands of both APIs.
+//! Drills: short randomised tasks for the commands of both APIs.
 //!
-//! A drill is a pattern and a seed. The pattern ([`Pattern`], in `table/`) says what to do, what runs
-//! before, what must hold at the end, one hint, one solution and a wrong way; the seed gives the values
-//! (`values`). It is judged by the state of the cluster in the language of crate `judge`, so any correct
-//! way passes. What comes next follows from the learner's own results (`choose`): no clock, no server.
+//! A drill is a pattern plus a seed. The pattern ([`Pattern`], in `table/`) has the task, setup,
+//! goals, a hint, a solution and wrong attempts. The seed generates its values (`values`). Goals
+//! are checked against the cluster's state in the language of crate `judge`, so any correct
+//! approach passes. The next drill depends only on the learner's results (`choose`), with no clock
+//! or server.
 //!
-//! Left out: patterns over TLS, `make-mirror`, `etcdutl`, and commands whose work cannot be seen in the
-//! state (`defrag`, `user passwd`).
+//! Left out: patterns for TLS, `make-mirror`, `etcdutl`, and commands whose effect is not visible
+//! in the state (`defrag`, `user passwd`).
 
 mod choose;
 mod table;
@@ -16,12 +17,12 @@ use frame::{Drill, DrillAsk, DrillReply, Goal, PROFILES, Step};
 
 use values::Values;
 
-/// Which of etcdctl's two tongues a drill is for.
+/// The etcdctl API version that a drill is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Api {
     V2,
     V3,
-    /// What is asked for is the same in both; the console speaks version 3.
+    /// The task is the same in both. The console uses v3.
     Either,
 }
 
@@ -47,7 +48,7 @@ pub enum Topic {
 }
 
 impl Topic {
-    /// As a learner reads it.
+    /// The display name.
     pub fn as_str(self) -> &'static str {
         match self {
             Topic::PutGet => "put and get",
@@ -71,7 +72,7 @@ impl Topic {
     }
 }
 
-/// A drill before its values. In all texts `{k}` and the like stand for a value; see `values`.
+/// A drill template. In all its texts, `{k}` and the like are placeholders; see `values`.
 pub struct Pattern {
     pub id: &'static str,
     pub title: &'static str,
@@ -82,13 +83,13 @@ pub struct Pattern {
     pub task: &'static str,
     /// Console lines that run before it begins.
     pub setup: &'static str,
-    /// Name and expression, taken as it begins.
+    /// Names and expressions, evaluated and saved when the drill starts.
     pub saves: &'static [(&'static str, &'static str)],
-    /// What a learner reads, and the check.
+    /// Each goal's text and check.
     pub goals: &'static [(&'static str, &'static str)],
     pub hint: &'static str,
     pub solution: &'static str,
-    /// Console lines that do not do it, and a part of the reason that the judge gives.
+    /// Wrong attempts, each with a substring of the expected failure reason.
     pub wrong: &'static [(&'static str, &'static str)],
     /// `--quota-backend-bytes` of the members; 0 is etcd's default.
     pub quota_backend_bytes: i64,
@@ -96,7 +97,7 @@ pub struct Pattern {
     pub profiles: &'static [&'static str],
 }
 
-/// What most patterns do not say.
+/// Defaults for patterns.
 const BASE: Pattern = Pattern {
     id: "",
     title: "",
@@ -138,9 +139,10 @@ impl Pattern {
             Api::V3 => 3,
             Api::Either => 0,
         };
-        // Nobody should have to guess which of the two the shell speaks.
+        // Set the API explicitly so that the learner need not guess.
         let export = if api == 2 { "export ETCDCTL_API=2" } else { "export ETCDCTL_API=3" };
-        // Members refuse changes of the membership in their first five seconds (M4).
+        // Members reject membership changes until they have been connected to their peers for five
+        // seconds.
         let settle = "lab settle; sleep 6";
         Drill {
             id: self.id.into(),
@@ -162,17 +164,17 @@ impl Pattern {
         }
     }
 
-    /// Ways that do not do it, with a part of the reason.
+    /// Wrong attempts, each with a substring of the expected failure reason.
     pub fn wrong_ways(&self, seed: u64) -> Vec<(String, String)> {
         let values = Values::new(self.id, seed);
         self.wrong.iter().map(|(way, why)| (values.fill(way), values.fill(why))).collect()
     }
 }
 
-/// Answers the page.
+/// Handles a drill request from the page.
 ///
 /// # Errors
-/// There is no such drill, or the profile has none.
+/// The drill does not exist, or is not available in the profile.
 pub fn answer(ask: &DrillAsk) -> Result<DrillReply, String> {
     match ask {
         DrillAsk::Named { id, seed, profile } => {

@@ -1,4 +1,4 @@
-//! The consoles of a machine: its own, which tabs show, and those of people who have logged in.
+//! A machine's consoles: the local ones, shown in tabs, and those of SSH logins.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -12,21 +12,21 @@ use crate::heard::Heard;
 use crate::listeners::Listeners;
 use crate::session::{self, Console};
 
-/// Own consoles have smaller numbers.
+/// Local consoles have lower numbers.
 pub(crate) const FIRST_LOGIN: u16 = 100;
 
 pub(crate) struct Consoles {
     machine: Machine,
     pub(crate) heard: Rc<Heard>,
-    /// A person sits at them.
+    /// Whether the consoles are interactive terminals.
     pub(crate) is_terminal: bool,
-    /// Exported variables beside HOME, PATH, USER and the like.
+    /// Exported variables in addition to HOME, PATH, USER and so on.
     env: BTreeMap<String, String>,
     open: RefCell<BTreeMap<u16, Rc<Console>>>,
     logins: Cell<u16>,
 }
 
-/// What every shell begins with.
+/// The initial environment of every shell.
 pub(crate) fn usual_env(name: &str, account: &Account) -> BTreeMap<String, ByteString> {
     let pairs = [
         ("HOME", account.home.as_str()),
@@ -67,7 +67,7 @@ impl Consoles {
         self.open.borrow_mut().remove(&number);
     }
 
-    /// The machine's own console of that number, which root uses; it begins when it is used first.
+    /// The local root console with this number, created on first use.
     pub(crate) fn own(&self, number: u16, cwd: Option<&str>) -> Rc<Console> {
         if let Some(console) = self.get(number) {
             return console;
@@ -77,7 +77,7 @@ impl Consoles {
         self.begin(number, &root, &cwd, None)
     }
 
-    /// A console for somebody who has come from elsewhere; its number.
+    /// Opens a console for an SSH login and returns its number.
     pub(crate) fn login(&self, account: &Account, visit: Rc<Visit>) -> u16 {
         let number = FIRST_LOGIN + self.logins.get();
         self.logins.set(self.logins.get() + 1);
@@ -95,7 +95,8 @@ impl Consoles {
         let listeners = Rc::new(Listeners::new(self.heard.clone()));
         let machine = self.machine.at_console(self.is_terminal, listeners.clone());
         let machine = machine.seen_by(account.user);
-        // The directory is made of normal parts below `/`; a device in the way leaves it out.
+        // Best effort: the path is normalised, so this fails only if a non-directory such as a
+        // device is in the way.
         let (kernel, cwd) = (machine.kernel(), path::normal(b"/", cwd));
         if account.user == User::ROOT {
             let _ = kernel.files().make_dirs(&cwd, User::ROOT);

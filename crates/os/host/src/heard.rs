@@ -1,9 +1,8 @@
-//! What the host's programs showed and heard, for the judge of drills and lessons: the console's last
-//! output, how each program ended, the watchers that are open, and the events that came to them. Nobody
-//! else reads it, so it can change no run.
+//! Records program activity for the goal checks of drills and lessons: recent console output, exit
+//! statuses, open watches and their events. Only the checks read it, so it cannot affect a run.
 //!
-//! All watchers that a lesson can mean are those of programs at the console. To ask the members instead
-//! would cost a round trip for each, and code in `lab.wasm`.
+//! Lessons only refer to watches opened by console programs. Querying the members instead would
+//! cost a round trip each and add code to `lab.wasm`.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
@@ -17,11 +16,11 @@ use proto::etcdserverpb::watch_request::RequestUnion;
 use proto::etcdserverpb::{WatchRequest, WatchResponse};
 use proto::method;
 
-/// Most bytes of output that are kept.
+/// The maximum number of output bytes kept.
 const PRINTED_BYTES_MAX: usize = 32 << 10;
-/// Most events that are kept.
+/// The maximum number of events kept.
 const EVENTS_MAX: usize = 1024;
-/// Most programs that have ended.
+/// The maximum number of exited programs kept.
 const ENDED_MAX: usize = 256;
 
 /// Key and range end.
@@ -34,12 +33,12 @@ pub(crate) struct Heard {
 
 #[derive(Default)]
 struct Inner {
-    /// Pieces of output, oldest first, each with its time.
+    /// Timestamped output chunks, oldest first.
     printed: VecDeque<(Micros, Vec<u8>)>,
     printed_bytes: usize,
-    /// The words of each program that ended by itself, and its status.
+    /// The command line and status of each program that exited by itself.
     ended: VecDeque<(Micros, String, i32)>,
-    /// By the stream's number.
+    /// Keyed by call ID.
     streams: BTreeMap<u64, Watchers>,
     events: VecDeque<(Micros, Vec<u8>)>,
 }
@@ -47,7 +46,7 @@ struct Inner {
 /// The watchers of one stream.
 #[derive(Default)]
 struct Watchers {
-    /// Asked for; answers come in the same order.
+    /// Pending create requests. Responses arrive in the same order.
     asked: VecDeque<Range>,
     open: BTreeMap<i64, Range>,
 }
@@ -72,7 +71,7 @@ impl Heard {
         ended.push_back((now, joined(words), status));
     }
 
-    /// Something happened to the stream of this number.
+    /// Records traffic on the stream `call`.
     pub(crate) fn stream(&self, now: Micros, call: u64, traffic: Traffic<'_>) {
         let inner = &mut *self.inner.borrow_mut();
         match traffic {
@@ -88,7 +87,7 @@ impl Heard {
         }
     }
 
-    /// The output since then, or the end of it.
+    /// The retained output after `since_us`.
     pub(crate) fn printed(&self, since_us: Micros) -> String {
         let inner = self.inner.borrow();
         let pieces = inner.printed.iter().filter(|(time, _)| *time > since_us);
@@ -96,20 +95,20 @@ impl Heard {
         String::from_utf8_lossy(&bytes).into_owned()
     }
 
-    /// The programs that ended since then, or the last of them.
+    /// The retained program exits after `since_us`.
     pub(crate) fn ended(&self, since_us: Micros) -> Vec<(String, i32)> {
         let inner = self.inner.borrow();
         let since = inner.ended.iter().filter(|(time, ..)| *time > since_us);
         since.map(|(_, words, status)| (words.clone(), *status)).collect()
     }
 
-    /// What is watched.
+    /// The key ranges being watched.
     pub(crate) fn watched(&self) -> Vec<Range> {
         let inner = self.inner.borrow();
         inner.streams.values().flat_map(|stream| stream.open.values().cloned()).collect()
     }
 
-    /// The keys of the events since then, or the last of them.
+    /// The keys of the retained events after `since_us`.
     pub(crate) fn events(&self, since_us: Micros) -> Vec<Vec<u8>> {
         let inner = self.inner.borrow();
         let since = inner.events.iter().filter(|(time, _)| *time > since_us);

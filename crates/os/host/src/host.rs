@@ -1,4 +1,4 @@
-//! The host as an actor: a machine and its consoles, each of whose lines run one after the other.
+//! The host actor: a machine and its consoles. Each console runs its lines one at a time.
 
 use std::rc::Rc;
 
@@ -16,13 +16,13 @@ use crate::judging::{self, HostFiles};
 use crate::login;
 use crate::session::Console;
 
-/// What somebody reads whose machine is lost.
+/// The message shown on the consoles of a lost machine.
 const LOST: &str =
     "This machine is lost with all that was on it. An empty one stands in its place.\n";
-/// Status of what SIGKILL has ended.
+/// The exit status after SIGKILL.
 const KILLED: i32 = 137;
 
-/// A console host. See [`HostInput`] and [`HostOutput`] for what goes in and out.
+/// A console host. See [`HostInput`] and [`HostOutput`] for its inputs and outputs.
 pub struct Host {
     options: HostOptions,
     machine: Machine,
@@ -37,7 +37,8 @@ impl Host {
         let consoles = Consoles::new(machine.clone(), heard, options.terminal, env);
         let consoles = Rc::new(consoles);
         consoles.own(0, Some(&options.cwd));
-        // The machine holds who takes visitors in, so that must not hold the machine.
+        // The machine owns the login handler, so the handler needs a weak reference to avoid a
+        // cycle.
         let doors = Rc::downgrade(&consoles);
         machine.set_doorkeeper(Box::new(move |visit| {
             if let Some(consoles) = doors.upgrade() {
@@ -57,8 +58,7 @@ impl Host {
         host
     }
 
-    /// The machine is gone, and an empty one stands in its place. Whoever sat there sees the end of their
-    /// lines.
+    /// Replaces the machine with an empty one. Unfinished commands on local consoles end as killed.
     fn lose(&mut self) -> Vec<HostOutput> {
         let next = Host::new(self.options.clone());
         let own = self.consoles.all().into_iter().filter(|(at, _)| *at < consoles::FIRST_LOGIN);
@@ -80,7 +80,7 @@ impl Host {
         self.consoles.own(0, None)
     }
 
-    /// Says where the jq language is, for a host whose program has it not.
+    /// Sets the jq implementation, for builds that do not include one.
     pub fn set_jq(&mut self, module: Jq) {
         self.machine.set_jq(module);
     }
@@ -102,7 +102,8 @@ impl Host {
         path::normal(self.first().cwd.borrow().as_bytes(), path)
     }
 
-    /// Only the page can be wrong about what it asks, and it is of this build.
+    /// Answers a Kubernetes query from the page. The page is from the same build, so a malformed
+    /// query just gets an empty reply.
     fn ask_kubernetes(&self, question: &[u8]) -> Vec<u8> {
         #[cfg(feature = "kubernetes")]
         if self.options.has_kubernetes
@@ -125,7 +126,7 @@ impl Host {
                 console.wake();
             }
             HostInput::Interrupt => {
-                // At an idle prompt Ctrl-C ends nothing.
+                // Ctrl-C at an idle prompt does nothing.
                 if console.busy.get() || console.unfinished.get() {
                     console.machine.flush_keyboard(console.exec.get());
                     console.interrupt();
@@ -137,7 +138,7 @@ impl Host {
                 }
             }
             HostInput::At { console, input } => {
-                // One that was left has nobody to hear it.
+                // Input for a login console that has been closed is dropped.
                 let is_own = console < consoles::FIRST_LOGIN;
                 let console = if is_own {
                     Some(self.consoles.own(console, None))
@@ -215,12 +216,12 @@ impl actor::Console for Host {
     }
 }
 
-/// A program of any room.
+/// Looks up a program in all program crates.
 fn find(name: &str, profile: Profile) -> Option<Program> {
     systemd::find(name).or_else(|| certs::find(name)).or_else(|| tools::find(name, profile))
 }
 
-/// The same where Kubernetes is installed.
+/// Like `find`, including the Kubernetes programs.
 fn find_with_kubernetes(name: &str, profile: Profile) -> Option<Program> {
     #[cfg(feature = "kubernetes")]
     if let Some(program) = kubectl::find(name)

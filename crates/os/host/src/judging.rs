@@ -1,4 +1,4 @@
-//! The judge's questions to this host: its files and its shell's variables, beside its turns.
+//! Goal checks against this host's files and shell variables. They run outside the actor's turns.
 
 use std::collections::BTreeMap;
 
@@ -10,14 +10,14 @@ use posix::{Kernel, Kind, path};
 
 use crate::heard::Heard;
 
-/// What the judge may look at.
+/// The host state that goal checks can read.
 pub(crate) struct HostFiles<'h> {
     pub(crate) kernel: &'h dyn Kernel,
     pub(crate) heard: &'h Heard,
     pub(crate) env: &'h BTreeMap<String, String>,
 }
 
-/// Answers how a step stands, or says what must be looked at first.
+/// Checks a step's goals, or returns the cluster state that must be fetched first.
 pub(crate) fn judge(files: &HostFiles<'_>, step: &Step, situation: Option<&Situation>) -> Answer {
     match (Judge::new(step), situation) {
         (Err(text), _) => Answer::Judged(Err(text)),
@@ -26,7 +26,7 @@ pub(crate) fn judge(files: &HostFiles<'_>, step: &Step, situation: Option<&Situa
     }
 }
 
-/// A drill, or what to repeat.
+/// Returns a drill, or the list of drills to repeat.
 pub(crate) fn drill(ask: &DrillAsk) -> Answer {
     Answer::Drill(drills::answer(ask).map(Box::new))
 }

@@ -1,15 +1,16 @@
-//! The console host `client`: the room that joins a machine (crate `machine`), its shell (`bash`) and
-//! its tools (`tools`) into one deterministic actor, and what belongs to a console: sessions, completion,
-//! the teacher's lines, judging, and the format of recorded transcripts.
+//! The console host `client`. Combines a machine (crate `machine`), its shell (`bash`) and its
+//! tools (`tools`) into one deterministic actor. Also contains the console features: sessions,
+//! completion, tips, goal checks and the transcript format.
 //!
-//! [`Host`] takes console lines and answers of the cluster and gives output, calls and exit
-//! statuses. Everything inside runs on the executor of the `cluster` crate, so a host is a function
-//! of its inputs and its seed.
+//! [`Host`] takes console lines and cluster responses, and produces output, calls and exit
+//! statuses. Everything runs on the `executor` crate, so a host is a function of its inputs and its
+//! seed.
 //!
-//! With [`HostOptions::terminal`] the console is a terminal: programs read what is entered while they
-//! run, unfinished lines wait for more, Ctrl-D is an end of file (background jobs that read find one
-//! at once). Without it standard input is empty, as in the recorded transcripts, and an entry arrives
-//! whole, so that an unfinished one is an error (`unexpected EOF while looking for matching`).
+//! With [`HostOptions::terminal`] the console is a terminal: running programs read typed input,
+//! incomplete commands wait for more lines, and Ctrl-D is end of file (background jobs read end of
+//! file immediately). Without it, standard input is empty, as in the recorded transcripts, and each
+//! entry arrives whole, so an incomplete one is an error (`unexpected EOF while looking for
+//! matching`).
 
 mod complete;
 mod consoles;

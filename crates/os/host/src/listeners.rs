@@ -1,4 +1,4 @@
-//! Who listens to the machine: the teacher, and the ears of the judge.
+//! Forwards a machine's activity to the tip generator and to the recorder for goal checks.
 
 use std::rc::Rc;
 
@@ -8,7 +8,7 @@ use machine::{Audience, Traffic};
 use crate::heard::Heard;
 use crate::teach::Teacher;
 
-/// Each console has a teacher of its own; the judge hears all of a machine.
+/// Each console has its own `Teacher`. `Heard` is shared by the whole machine.
 pub(crate) struct Listeners {
     pub(crate) teacher: Teacher,
     heard: Rc<Heard>,

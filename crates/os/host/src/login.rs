@@ -1,5 +1,5 @@
-//! Who comes from another machine: `sshd`. A command runs as that user, with its input and outputs on the
-//! stream; without one there is a console to go on at.
+//! `sshd`: serves connections from other machines. A command runs as the given user, with its
+//! stdin, stdout and stderr on the stream. Without a command, the login opens a console.
 
 use std::rc::Rc;
 
@@ -15,7 +15,7 @@ use crate::consoles::{Consoles, usual_env};
 
 const PIPE_BYTES: usize = 64 << 10;
 
-/// Takes a visitor in.
+/// Handles an incoming connection.
 pub(crate) fn visited(consoles: &Rc<Consoles>, visit: Visit) {
     let consoles = consoles.clone();
     let machine = consoles.machine().clone();
@@ -36,7 +36,7 @@ fn unknown(method: &str) -> Status {
     Status::new(Code::Unimplemented, format!("{method} is not served here"))
 }
 
-/// Somebody who may come in.
+/// The account, if it exists and may log in.
 fn known(consoles: &Consoles, name: &str) -> Result<Account, Status> {
     let kernel = consoles.machine().kernel();
     let account =
@@ -107,7 +107,7 @@ async fn run(consoles: &Rc<Consoles>, account: &Account, command: &str, visit: R
     });
     let (completer, ended) = executor::completion::<End>();
     machine.spawn(async move { completer.complete(running.await) });
-    // It is over when nobody holds its outputs any more, as with a real one.
+    // As with a real sshd, the session ends once every process has closed its outputs.
     let mut left = Vec::new();
     for (reader, heard) in readers {
         let (completer, read) = executor::completion::<()>();

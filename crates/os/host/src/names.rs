@@ -1,4 +1,5 @@
-//! What a shell knows by name, as completion and the teacher see it between two lines.
+//! A snapshot of a shell's variables, functions and working directory between commands, for
+//! completion and tips.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +15,7 @@ pub(crate) fn lab_members(files: &dyn Files) -> Vec<String> {
     names.iter().filter_map(|name| name.strip_suffix(".data")).map(String::from).collect()
 }
 
-/// Values longer than this are not looked into.
+/// Longer values are left out of the snapshot.
 const VALUE_BYTES_MAX: usize = 4096;
 
 #[derive(Clone, Debug, Default)]

@@ -1,7 +1,8 @@
-//! The console's shell, for ever: takes a command, runs it, says how it ended.
+//! The console's read-eval loop: reads a command, runs it and reports its exit status.
 //!
-//! At a terminal a command is as many lines as it needs, and what follows them is left to the
-//! programs that it starts ([`machine::Keyboard`]). Elsewhere an entry is read whole, like a script.
+//! On a terminal, a command consumes as many lines as it needs, and later lines are left for the
+//! programs that it starts ([`machine::Keyboard`]). Otherwise each entry is read whole, like a
+//! script.
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, VecDeque};
@@ -20,21 +21,21 @@ use posix::{Group, Io, Proc, SIGHUP, SIGINT};
 
 use crate::listeners::Listeners;
 
-/// What the session's task shares with the actor.
+/// State shared between the session's task and the actor.
 pub(crate) struct Console {
     pub(crate) machine: Machine,
     pub(crate) listeners: Rc<Listeners>,
-    /// Entries of a console that is no terminal.
+    /// Queued entries, if the console is not a terminal.
     pub(crate) lines: RefCell<VecDeque<(u64, String)>>,
     pub(crate) cwd: RefCell<String>,
-    /// The name of whoever sits there.
+    /// The logged-in user.
     pub(crate) user: String,
-    /// The connection of whoever has come from elsewhere.
+    /// The SSH connection, for a remote login.
     pub(crate) visit: Option<Rc<Visit>>,
-    /// What its shell exports.
+    /// The shell's exported variables.
     pub(crate) env: RefCell<BTreeMap<String, String>>,
     pub(crate) busy: Cell<bool>,
-    /// The exec of the command that runs or is unfinished.
+    /// The exec ID of the running or incomplete command.
     pub(crate) exec: Cell<u64>,
     /// A command waits for its next line.
     pub(crate) unfinished: Cell<bool>,
@@ -104,7 +105,7 @@ impl Console {
         }
     }
 
-    /// Whoever sat there is gone: what runs in the foreground ends.
+    /// Hangs up: sends SIGHUP to the foreground group.
     pub(crate) fn hang_up(&self) {
         self.machine.kernel().signal_group(Group::Line(self.exec.get()), SIGHUP);
     }
@@ -142,7 +143,7 @@ impl Console {
         shell.begin_line(Group::Line(exec));
     }
 
-    /// A command has run to its end, or was interrupted (None). Gives its status.
+    /// Finishes a command that completed or was interrupted (`None`). Returns its status.
     fn end(&self, shell: &mut Shell, run: Option<Run>) -> i32 {
         let code = shell.end_line(run.unwrap_or(Ok(INTERRUPTED)));
         self.cwd.replace(shell.cwd().text().into());
@@ -180,11 +181,11 @@ pub(crate) async fn terminal(mut shell: Shell, console: Rc<Console>) {
             Ok(list) => console.interruptible(typed(&mut shell, &list, &io)).await,
             Err(status) => Some(Ok(status)),
         };
-        // What follows `exit` or Ctrl-C in a pasted block has nobody to read it.
+        // Discard the rest of a pasted block after `exit` or Ctrl-C.
         if matches!(run, None | Some(Err(Flow::Exit(_)))) {
             machine.keyboard().skip(exec);
         }
-        // The next shell begins with the terminal, whatever `exec` has made of this one's outputs.
+        // The next shell starts on the terminal again, even if `exec` redirected this one.
         if matches!(run, Some(Err(Flow::Exit(_)))) {
             io = Io::terminal(shell.kernel());
         }
@@ -192,7 +193,7 @@ pub(crate) async fn terminal(mut shell: Shell, console: Rc<Console>) {
         let leaves = matches!(run, Some(Err(Flow::Exit(_))));
         let code = console.end(&mut shell, run);
         if let Some(visit) = console.visit.as_ref().filter(|_| leaves) {
-            // Whoever came from elsewhere goes back there, and the line ends there.
+            // A remote login returns to the originating console, which reports the end of the line.
             let _ = io.write(2, b"logout\n").await;
             machine.output(HostOutput::Left { exec });
             return visit.end(Ok(Bytes::copy_from_slice(&[code as u8])));
@@ -215,7 +216,7 @@ async fn typed(shell: &mut Shell, list: &List, io: &Io) -> Run {
     shell.end(run, io).await
 }
 
-/// Reads the rest of a command. The error is the status of what could not be read.
+/// Reads the rest of a command. On failure, returns the exit status.
 async fn command(
     shell: &mut Shell,
     console: &Console,
@@ -238,7 +239,7 @@ async fn command(
             }
             Reading::Unfinished(wanted) => wanted,
         };
-        // Lines that cannot finish it are not parsed again and again.
+        // Avoid reparsing for lines that cannot complete the command.
         loop {
             shell.kernel().step().await;
             match more(console, last).await {
@@ -281,7 +282,8 @@ fn may_finish(wanted: &Wanted, line: &str) -> bool {
     }
 }
 
-/// Ctrl-D in the middle of a command: bash's words for it. A here-document ends so, with a warning.
+/// Handles Ctrl-D in an incomplete command with bash's error. A here-document instead ends with a
+/// warning.
 async fn ended(shell: &Shell, io: &Io, text: &str, wanted: &Wanted) -> Result<List, i32> {
     shell.remember(text);
     match shell.parse(text) {
@@ -298,7 +300,7 @@ async fn ended(shell: &Shell, io: &Io, text: &str, wanted: &Wanted) -> Result<Li
     }
 }
 
-/// The line with `!!` and its like replaced, which is shown first.
+/// Performs history expansion (`!!` and so on) and echoes the expanded line.
 async fn recalled(shell: &Shell, io: &Io, line: String) -> Result<String, i32> {
     match shell.recall(&line) {
         Ok(None) => Ok(line),

@@ -1,4 +1,4 @@
-//! Recorded console sessions (`.trycmd`): reading them, and comparing with what really came.
+//! Parses recorded console sessions (`.trycmd`) and compares them with actual output.
 //!
 //! The format: `# Title`, header lines `<!-- key: value -->`, blocks fenced by three backquotes and
 //! `console`. `$ ` starts a command, `> ` continues it, `? N` is a nonzero status, then the output
@@ -16,7 +16,7 @@ pub struct Case {
     pub steps: Vec<Step>,
 }
 
-/// A command and what it answered.
+/// A command and its recorded result.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Step {
     /// Line of the command in the file, from 1.
@@ -97,8 +97,8 @@ fn step_line(steps: &mut Vec<Step>, number: usize, line: &str) -> Result<(), Str
     Ok(())
 }
 
-/// Splits what a command printed into lines as a recording shows them: a missing last newline is
-/// not recorded.
+/// Splits a command's output into lines as in a recording, which does not record a missing final
+/// newline.
 pub fn lines(output: &str) -> Vec<String> {
     let body = output.strip_suffix('\n').unwrap_or(output);
     if output.is_empty() { Vec::new() } else { body.split('\n').map(str::to_string).collect() }
@@ -119,8 +119,8 @@ pub fn line_matches(expected: &str, actual: &str, cwd: &str) -> bool {
     rest.ends_with(last)
 }
 
-/// Compares a step with what came. None if it agrees, else a diff with `-` for expected and `+` for
-/// what came.
+/// Compares a step with the actual result. Returns `None` if they match, otherwise a diff with `-`
+/// for expected and `+` for actual lines.
 pub fn compare(step: &Step, status: i32, output: &str, cwd: &str) -> Option<String> {
     let actual = lines(output);
     let same = step.output.len() == actual.len()
@@ -138,7 +138,7 @@ pub fn compare(step: &Step, status: i32, output: &str, cwd: &str) -> Option<Stri
     Some(diff)
 }
 
-/// Longest sides that are aligned; longer ones are cut.
+/// Each side of a diff is truncated to this many lines.
 const DIFF_LINES_MAX: usize = 400;
 
 /// A line diff by longest common subsequence, where wildcards count as equal.
@@ -180,7 +180,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_recording_is_read_as_its_description_says() {
+    fn a_recording_is_parsed_in_the_documented_format() {
         let text = "# A title\n<!-- members: 3 -->\n\n```console\n$ cat <<END\n> x\n>\n> END\nx\n\n\n\
                     $ false\n? 1\n\n$ printf '> no'\n> no\n? 7\n\n```\n";
         let case = parse(text).expect("well formed");

@@ -1,4 +1,4 @@
-//! Whatever is typed: the parser answers, and what is quoted comes back as it was.
+//! Property tests: the parser handles any input, and quoted text round-trips.
 
 use actor::{Actor, Console as _, HostInput, HostOutput};
 use host::{Host, HostOptions, lang};
@@ -22,7 +22,7 @@ proptest! {
         let _ = lang::parse(&words.join(if space { " " } else { "" }));
     }
 
-    /// A host that answers nothing ends or waits, whatever is entered, with keys in between.
+    /// With no cluster responses, the host finishes or waits for any mix of lines and control keys.
     #[test]
     fn the_shell_never_panics(
         lines in prop::collection::vec(prop::collection::vec(prop::sample::select(vec![
@@ -75,7 +75,7 @@ proptest! {
     }
 
     #[test]
-    fn quoted_text_comes_back(text in "[ -~\n\t\u{e9}\u{4e16}]{0,40}") {
+    fn quoted_text_round_trips(text in "[ -~\n\t\u{e9}\u{4e16}]{0,40}") {
         let single = format!("'{}'", text.replace('\'', "'\\''"));
         let mut double = String::new();
         for c in text.chars() {
@@ -94,7 +94,7 @@ proptest! {
     }
 }
 
-/// What a line prints.
+/// Runs a line and returns its output.
 fn run(host: &mut Host, exec: u64, line: &str) -> String {
     let mut text = String::new();
     let mut inputs = vec![HostInput::Exec { exec, line: line.into() }];

@@ -1,5 +1,5 @@
-//! Console scripts against a host without a cluster; what they expect was checked with bash 5.2 and
-//! GNU tools (awk: mawk).
+//! Console scripts on a host without a cluster. The expected output was checked with bash 5.2, GNU
+//! tools and mawk.
 
 use actor::{Actor, Console as _, HostInput, HostOutput};
 use host::{Host, HostOptions, transcript};
@@ -68,7 +68,7 @@ scripts! {
 scripts! { jq }
 
 #[test]
-fn a_jq_outside_is_asked_and_its_absence_is_an_error() {
+fn an_external_jq_is_called_and_a_missing_one_is_an_error() {
     let mut host = Host::new(HostOptions::default());
     host.set_jq(std::rc::Rc::new(|request| match request.program.as_str() {
         "gone" => Err("its module could not be fetched: why".into()),
@@ -160,7 +160,7 @@ fn etcdctl_calls_the_cluster_and_a_pipe_takes_its_output() {
     assert_eq!(shown, "Ok\nm2 was killed\n");
 }
 
-/// Runs a host's due turns up to `until`, collecting what it gives out.
+/// Runs the host until `until` and collects its outputs.
 fn run_until(host: &mut Host, until: u64, mut inputs: Vec<HostInput>) -> Vec<HostOutput> {
     let mut outputs = Vec::new();
     let mut now = until.min(host.next_wake().unwrap_or(until));

@@ -1,4 +1,4 @@
-//! The tests of `shell` in one program: each file is a module.
+//! The integration tests of `host` in one binary. Each file is a module.
 
 mod properties;
 mod real_shell;

@@ -4,8 +4,8 @@
 use actor::{Actor, Console as _, HostInput, HostOutput};
 use host::{Host, HostOptions};
 
-/// A terminal, and what came out of it so far: `1:text` for output of exec 1, `1=0` for its end,
-/// `1...` unfinished, `2>1` taken.
+/// A terminal and its output log: `1:text` is output of exec 1, `1=0` its exit status, `1...` an
+/// incomplete command, and `2>1` means that exec 1 consumed line 2.
 struct Desk {
     host: Host,
     now: u64,
@@ -37,7 +37,7 @@ impl Desk {
         }
     }
 
-    /// An input, and all that follows from it within ten seconds.
+    /// Sends an input and runs for ten seconds.
     fn input(&mut self, input: HostInput) -> &mut Desk {
         self.turn(vec![input]);
         self.run(10_000_000)
@@ -59,13 +59,13 @@ impl Desk {
         self.input(HostInput::Exec { exec, line: line.into() })
     }
 
-    /// What came since the last call.
+    /// Takes the log since the last call.
     fn took(&mut self) -> String {
         self.log.drain(..).map(|text| text.replace('\n', "|")).collect::<Vec<_>>().join(" ")
     }
 }
 
-/// Enters the lines one by one (`^C` and `^D` are keys) and compares what came of all of them.
+/// Enters the lines one by one (`^C` and `^D` are keys) and compares the whole log.
 fn check(name: &str, lines: &[&str], expected: &str) {
     let mut desk = Desk::new();
     for line in lines {
@@ -102,7 +102,7 @@ fn a_program_reads_the_lines_that_follow_it() {
 }
 
 #[test]
-fn a_shell_that_was_begun_at_the_prompt_answers_each_line() {
+fn a_nested_interactive_shell_runs_each_line() {
     check(
         "sh",
         &[
@@ -124,7 +124,7 @@ fn a_shell_that_was_begun_at_the_prompt_answers_each_line() {
 }
 
 #[test]
-fn exec_moves_the_shells_descriptors_and_the_prompt_reads_the_keyboard_all_the_same() {
+fn exec_redirects_the_shell_but_the_prompt_still_reads_the_keyboard() {
     check("input", &["exec < /dev/null", "cat", "echo b"], "1=0 2=0 3:b| 3=0");
     check(
         "back",
@@ -150,7 +150,7 @@ fn background_jobs_read_end_of_file_and_leave_the_lines_alone() {
 }
 
 #[test]
-fn lines_entered_early_become_commands_when_nobody_reads_them() {
+fn unread_type_ahead_becomes_commands() {
     let mut desk = Desk::new();
     desk.exec = 3;
     let exec = |exec, line: &str| HostInput::Exec { exec, line: line.into() };
@@ -214,7 +214,7 @@ fn an_unfinished_line_waits_for_the_next_one() {
 }
 
 #[test]
-fn ctrl_c_drops_what_is_unfinished_and_what_nobody_has_read() {
+fn ctrl_c_discards_incomplete_commands_and_unread_input() {
     check("unfinished", &["echo 'a", "^C", "echo $?"], "1... 1=130 2:130| 2=0");
     check("nothing at the idle prompt", &["^C", "echo a"], "1:a| 1=0");
     check("reader", &["cat; echo no", "a", "^C", "echo b"], "2>1 1:a| 1=130 3:b| 3=0");
@@ -246,7 +246,7 @@ fn ctrl_d_in_the_middle_of_a_command_is_bash_s_error() {
 }
 
 #[test]
-fn history_is_listed_and_called_back() {
+fn history_is_listed_and_expanded() {
     check(
         "events",
         &["echo a", "!!", "echo b", "!1", "!echo; echo c", "!nope", "history 3"],
@@ -324,7 +324,7 @@ fn tail_follows_a_file_until_ctrl_c() {
 }
 
 #[test]
-fn a_long_here_document_is_not_read_again_for_every_line() {
+fn a_long_here_document_is_not_reparsed_for_every_line() {
     let mut desk = Desk::new();
     let body = "some line of text that is long enough to matter\n".repeat(20_000);
     desk.enter(&format!("wc -l <<'E'\n{body}E"));

@@ -1,4 +1,4 @@
-//! Members, maintenance, snapshots, endpoints, trouble.
+//! Drills on members, maintenance, snapshots, endpoints and troubleshooting.
 
 use crate::{Api, BASE, Pattern, Topic};
 
@@ -149,7 +149,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
             "etcdctl get {k} -w fields | awk '/\"Revision\"/ {print $3}' > answer.txt",
             "file /root/answer.txt is",
         )],
-        // In 3.6 that is the work of etcdutl.
+        // From 3.6 on, only etcdutl has this command.
         profiles: &["3.3", "3.4", "3.5"],
         ..BASE
     },
@@ -173,7 +173,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
                 "file /root/restored/member/snap/db does not exist",
             ),
         ],
-        // In 3.6 that is the work of etcdutl.
+        // From 3.6 on, only etcdutl has this command.
         profiles: &["3.3", "3.4", "3.5"],
         ..BASE
     },

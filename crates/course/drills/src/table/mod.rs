@@ -1,4 +1,4 @@
-//! The patterns, in files by what they are about.
+//! The drill patterns, in files by topic.
 
 mod cluster;
 mod history;
@@ -19,7 +19,7 @@ mod tests {
     use crate::patterns;
 
     #[test]
-    fn every_pattern_is_whole_and_can_be_read() {
+    fn every_pattern_is_complete_and_parses() {
         let mut ids = BTreeSet::new();
         for pattern in patterns() {
             let id = pattern.id;

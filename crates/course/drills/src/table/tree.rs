@@ -1,8 +1,8 @@
-//! The old API: its tree, TTLs, and administration.
+//! Drills on the v2 API: its key tree, TTLs and administration.
 
 use crate::{Api, BASE, Pattern, Topic};
 
-/// Those that serve the old API.
+/// The profiles that serve the v2 API.
 const OLD: [&str; 3] = ["3.3", "3.4", "3.5"];
 
 const V2: Pattern = Pattern { api: Api::V2, topic: Topic::V2Tree, profiles: &OLD, ..BASE };

@@ -1,4 +1,4 @@
-//! Names of commands, and what stands before one.
+//! Completes command names, and the assignments and wrappers that can precede them.
 
 use bash::is_builtin;
 use bash::scan::{Simple, assignment};
@@ -7,7 +7,7 @@ use proto::Profile;
 use super::offers::{End, Offers, Typed};
 use super::{Asked, State, others};
 
-/// Names of programs and builtins that this host can have. What it does not have is not offered.
+/// All programs and builtins that a host can have. Only those that are installed are offered.
 const NAMES: &[&str] = &[
     "awk",
     "base64",
@@ -110,7 +110,7 @@ const NAMES: &[&str] = &[
     "xxd",
 ];
 
-/// A few words about those that are not found on every machine.
+/// Short descriptions of the less common commands.
 const ABOUT: &[(&str, &str)] = &[
     ("etcd", "starts a member on this host"),
     ("etcdctl", "the client of etcd"),
@@ -119,7 +119,7 @@ const ABOUT: &[(&str, &str)] = &[
     ("lab", "what happens to members, links and time"),
 ];
 
-/// Commands whose arguments are no files.
+/// Commands that take no file arguments.
 const WITHOUT_FILES: &[&str] = &[
     ":",
     "break",
@@ -161,7 +161,7 @@ fn is_program(name: &str, profile: Profile) -> bool {
     ["sh", "bash"].contains(&name) || tools::find(name, profile).is_some()
 }
 
-/// All that could be called by its name.
+/// The commands available in `profile`.
 pub(crate) fn names_of_commands(profile: Profile) -> impl Iterator<Item = &'static str> {
     NAMES.iter().copied().filter(move |name| is_there(name, profile))
 }
@@ -180,7 +180,7 @@ pub(super) fn at_command(
         return Some(others::files(typed, state, others::Wanted::Files));
     }
     let mut offers = named(typed, state);
-    // Variables of the tool are offered once they are begun: they would crowd the list.
+    // Offer the etcd variables only once their prefix is typed, because they would crowd the list.
     if typed.text.starts_with("ETC") {
         others::add_settings(&mut offers, state);
     }
@@ -211,7 +211,7 @@ pub(super) fn named(typed: Typed<'_>, state: &State<'_>) -> Offers {
     offers
 }
 
-/// The files that a command could take; none where a command is not known to take any.
+/// File candidates, or `None` if the command is not known to take files.
 pub(super) fn file_argument(base: &str, typed: Typed<'_>, state: &State<'_>) -> Option<Offers> {
     let takes_files = is_program(base, state.profile) || ["source", "."].contains(&base);
     let likely = takes_files && !WITHOUT_FILES.contains(&base) && !typed.text.starts_with('-');
@@ -221,7 +221,7 @@ pub(super) fn file_argument(base: &str, typed: Typed<'_>, state: &State<'_>) -> 
 /// The command inside `timeout 5 ...` and the like.
 pub(super) fn unwrapped(simple: &Simple) -> Simple {
     let mut simple = simple.clone();
-    // Each turn takes a word away.
+    // Each iteration removes at least one word, so the loop terminates.
     while let Some(Some(first)) = simple.words.first() {
         let mut skip = match first.as_str() {
             "timeout" => 2,

@@ -1,5 +1,5 @@
-//! `etcdctl` and `etcdutl`: commands, flags, values and arguments, from the tables that the
-//! tool itself uses.
+//! Completes `etcdctl` and `etcdutl` commands, flags, values and arguments from the tools' own
+//! tables.
 
 use bash::scan::Simple;
 use etcdctl::outline::{self, Api, FlagLine};
@@ -10,7 +10,8 @@ use super::others::{self, Wanted, add_paths, files};
 use super::{Asked, State};
 use crate::names::Names;
 
-/// Which API the client speaks in a command: the assignments before it count, then what is exported.
+/// The API version of a command. An `ETCDCTL_API=` prefix takes precedence over the exported
+/// variable.
 pub(crate) fn api_of(profile: proto::Profile, simple: &Simple, names: &Names) -> Option<Api> {
     let given = simple.assigns.iter().rev().find(|(name, _)| name == "ETCDCTL_API");
     let value = match given {
@@ -35,7 +36,7 @@ pub(super) fn offers(
         true => Api::V3,
         false => api_of(state.profile, simple, state.names)?,
     };
-    // A word that only a run can tell is taken for an argument.
+    // Treat a word whose value is only known at run time as a positional argument.
     let words: Vec<String> =
         simple.words.iter().skip(1).map(|word| word.clone().unwrap_or("?".into())).collect();
     let place = match is_utl {
@@ -65,7 +66,7 @@ pub(super) fn offers(
     argument(typed, api, &place.path, place.args, state, asked)
 }
 
-/// Long flags, and the short ones while no second dash is typed.
+/// Long flags, and short flags unless `--` has been typed.
 fn flags(typed: Typed<'_>, flags: &[FlagLine]) -> Offers {
     let mut offers = Offers::new(typed);
     for flag in flags {
@@ -80,7 +81,7 @@ fn flags(typed: Typed<'_>, flags: &[FlagLine]) -> Offers {
     offers
 }
 
-/// What a flag's value can be.
+/// Candidates for a flag's value.
 pub(super) fn value(
     typed: Typed<'_>,
     flag: &str,
@@ -117,7 +118,7 @@ pub(super) fn value(
     Some(offers)
 }
 
-/// A list with commas; the last of it is completed.
+/// Completes the last item of a comma-separated list.
 fn endpoints(typed: Typed<'_>, api: Api, asked: &mut Asked<'_>) -> Option<Offers> {
     let looked = asked.look(Look::default)?;
     let begun = typed.text.rfind(',').map_or(0, |at| at + 1);
@@ -175,7 +176,7 @@ fn accounts(typed: Typed<'_>, asked: &mut Asked<'_>, what: Account) -> Option<Of
     Some(offers)
 }
 
-/// Nodes of the old tree.
+/// Nodes of the v2 store.
 fn nodes(typed: Typed<'_>, asked: &mut Asked<'_>) -> Option<Offers> {
     let looked: &Looked = asked.look(|| Look { v2: true, ..Look::default() })?;
     let mut offers = Offers::new(typed);

@@ -1,4 +1,5 @@
-//! `kubectl`, `kubeadm` and `crictl`: commands and flags from the tools' own tables, and objects from what etcd has.
+//! Completes `kubectl`, `kubeadm` and `crictl`: commands and flags from the tools' own tables,
+//! object names from etcd.
 
 use apimachinery::resources::{Resource, builtin, find};
 use frame::{Look, LookRange};
@@ -10,9 +11,9 @@ use super::{Asked, State};
 
 /// Where a real API server keeps its objects.
 const ROOT: &str = "/registry/";
-/// Objects that are looked at.
+/// The maximum number of objects to read.
 const OBJECTS_MAX: u32 = 500;
-/// What `-o` can be.
+/// Values of `-o`.
 const OUTPUTS: [&str; 6] = ["custom-columns=", "json", "jsonpath=", "name", "wide", "yaml"];
 /// Commands that take a kind and then names.
 const OF_KINDS: [&str; 12] = [
@@ -29,7 +30,7 @@ const OF_KINDS: [&str; 12] = [
     "scale",
     "wait",
 ];
-/// Commands of `rollout`, which take one of these.
+/// The kinds that `rollout` subcommands accept.
 const ROLLED: [&str; 3] = ["daemonset", "deployment", "statefulset"];
 
 pub(super) const TOOLS: [(&str, &str); 3] = [
@@ -45,7 +46,7 @@ pub(super) fn offers(
     state: &State<'_>,
     asked: &mut Asked<'_>,
 ) -> Option<Offers> {
-    // A word that only a run can tell is taken for an argument.
+    // Treat a word whose value is only known at run time as a positional argument.
     let words: Vec<String> = words.iter().map(|word| word.clone().unwrap_or("?".into())).collect();
     let place = match tool {
         "kubeadm" => kubeadm::outline(&words)?,
@@ -130,7 +131,7 @@ fn argument(
                 offers.add(&name, "", End::Space);
             }
         }
-        // A file there, which nobody can look up from here.
+        // Paths inside a container cannot be listed from here.
         ["cp"] if typed.text.contains(':') => return None,
         ["cp"] if typed.text.contains(['/', '.']) => {
             return Some(files(typed, state, Wanted::Files));
@@ -152,7 +153,7 @@ fn argument(
         [command, ..] if OF_KINDS.contains(&command) => {
             objects(typed, arguments, namespace, &mut offers, asked)?;
         }
-        // Arguments of others are words, or files.
+        // Other commands take free text or files.
         _ => return typed.text.contains('/').then(|| files(typed, state, Wanted::Files)),
     }
     Some(offers)
@@ -185,7 +186,7 @@ fn objects(
     Some(())
 }
 
-/// Names of what is stored in a directory of the registry.
+/// The names of the objects under a registry prefix.
 fn names(directory: &str, namespace: Option<&str>, asked: &mut Asked<'_>) -> Option<Vec<String>> {
     let namespace = namespace.map(|name| format!("{name}/")).unwrap_or_default();
     let prefix = format!("{ROOT}{directory}/{namespace}");

@@ -1,10 +1,9 @@
-//! What could stand at the cursor: commands, flags and their values, files, variables, and what the
-//! cluster has.
+//! Tab completion of commands, flags and their values, files, variables and cluster contents.
 //!
-//! A pure function of the line, the shell's names and files, and a look at the cluster, which is
-//! asked for only where it matters. At a place that is not known there is no candidate rather than a
-//! wrong one. Each candidate keeps what was typed of its word, letter for letter, and adds the rest in
-//! the quotes that are open there.
+//! Completion is a pure function of the line, the shell's names and files, and a snapshot of the
+//! cluster, which is requested only when needed. In an unrecognised position it offers nothing
+//! rather than something wrong. Each candidate keeps the typed prefix exactly and quotes the rest
+//! to match any open quote.
 
 mod commands;
 mod etcdctl;
@@ -27,18 +26,18 @@ use offers::{Offers, Typed};
 pub(crate) use commands::names_of_commands;
 pub(crate) use etcdctl::api_of;
 
-/// What completion looks at beside the line.
+/// The inputs to completion other than the line.
 pub(crate) struct State<'a> {
     pub(crate) profile: Profile,
     pub(crate) names: &'a Names,
     pub(crate) files: &'a dyn Files,
     pub(crate) looked: Option<&'a Looked>,
-    /// Kubernetes' programs are there.
+    /// Whether the Kubernetes programs are installed.
     #[cfg_attr(not(feature = "kubernetes"), expect(dead_code, reason = "nobody else asks"))]
     pub(crate) has_kubernetes: bool,
 }
 
-/// What could stand at `cursor`, in bytes of `line`; one inside a character is before it.
+/// Completes at `cursor`, a byte offset into `line` that is rounded down to a character boundary.
 pub(crate) fn complete(line: &str, cursor: u32, state: &State<'_>) -> Answer {
     let mut cursor = line.len().min(cursor as usize);
     while !line.is_char_boundary(cursor) {
@@ -58,14 +57,15 @@ pub(crate) fn complete(line: &str, cursor: u32, state: &State<'_>) -> Answer {
     }
 }
 
-/// The cluster, as far as it was looked at.
+/// The cluster snapshot, or the request for one.
 pub(crate) struct Asked<'a> {
     looked: Option<&'a Looked>,
     want: Option<Look>,
 }
 
 impl<'a> Asked<'a> {
-    /// What the look brought, or None: then the question is put again with it.
+    /// Returns the snapshot. If there is none yet, records the request, and the caller repeats the
+    /// completion with the result.
     fn look(&mut self, want: impl FnOnce() -> Look) -> Option<&'a Looked> {
         if self.looked.is_none() {
             self.want = Some(want());

@@ -1,12 +1,12 @@
-//! Candidates: what is typed of a value, what it could become, and how that is quoted.
+//! Collects, filters and quotes completion candidates.
 
 use bash::scan::{Current, Quote};
 use frame::{Candidate, Completion};
 
-/// Most candidates that are sent.
+/// The maximum number of candidates returned.
 const CANDIDATES_MAX: usize = 200;
 
-/// The part of a word that is completed: all of it, or what stands after `--flag=` or a comma.
+/// The part of a word being completed: all of it, or the text after `--flag=` or a comma.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Typed<'a> {
     pub(super) text: &'a str,
@@ -17,16 +17,16 @@ impl<'a> Typed<'a> {
         Typed { text }
     }
 
-    /// What stands after the first `length` bytes.
+    /// The text after the first `length` bytes.
     pub(super) fn after(self, length: usize) -> Typed<'a> {
         Typed { text: &self.text[length..] }
     }
 }
 
-/// What stands behind a candidate.
+/// How a candidate ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum End {
-    /// The word is whole: quotes are closed and a space follows.
+    /// The word is complete: quotes are closed and a space follows.
     Space,
     /// More can follow in the same word.
     Open,
@@ -37,7 +37,7 @@ struct Offer {
     shown: String,
     about: String,
     end: End,
-    /// Part of the shell's own language: it is not quoted.
+    /// Shell syntax, which must not be quoted.
     bare: bool,
 }
 
@@ -45,7 +45,7 @@ struct Offer {
 pub(super) struct Offers {
     typed: String,
     offers: Vec<Offer>,
-    /// More were there than were looked at.
+    /// Whether the source of the candidates was truncated.
     pub(super) more: bool,
 }
 
@@ -54,7 +54,7 @@ impl Offers {
         Offers { typed: typed.text.to_string(), offers: Vec::new(), more: false }
     }
 
-    /// Offers a value if it goes on from what is typed and can be typed itself.
+    /// Adds a value if it starts with the typed text and has no control characters.
     pub(super) fn add(&mut self, value: &str, about: &str, end: End) {
         self.add_shown(value, value, about, end);
     }
@@ -66,7 +66,7 @@ impl Offers {
         }
     }
 
-    /// A variable's name behind its `$`.
+    /// Adds a variable name, to follow a `$`.
     pub(super) fn add_variable(&mut self, name: &str, braces: bool) {
         if name.starts_with(&self.typed) {
             let value = if braces { format!("{name}}}") } else { name.to_string() };
@@ -75,7 +75,7 @@ impl Offers {
         }
     }
 
-    /// Sorted, cut to the limit, and written for the shell.
+    /// Sorts, truncates and quotes the candidates.
     pub(super) fn completion(mut self, text: &str, word: &Current) -> Completion {
         self.offers.sort_by(|a, b| a.value.cmp(&b.value));
         self.offers.dedup_by(|a, b| a.value == b.value);
@@ -96,7 +96,7 @@ impl Offers {
                     Quote::Double => "\" ",
                 });
             }
-            // A word that is there but empty would vanish.
+            // An empty word needs quotes, or the shell would drop it.
             if offer.value.is_empty() && kept.is_empty() {
                 text.insert_str(0, "''");
             }
@@ -107,7 +107,7 @@ impl Offers {
     }
 }
 
-/// Writes a value so that the shell reads it as it is, inside the quote that is open.
+/// Escapes a value so that the shell reads it literally inside `quote`.
 fn push_quoted(text: &mut String, value: &str, quote: Quote) {
     for c in value.chars() {
         match quote {

@@ -1,4 +1,4 @@
-//! Files, variables, `lab`, `etcd`, and what the cluster is asked for.
+//! Completes files, variables, `lab`, `etcd` flags and cluster keys.
 
 use bash::scan::assignment;
 use etcdctl::outline::{self, Api};
@@ -10,16 +10,16 @@ use super::{Asked, State, etcdctl as tool};
 use crate::names::lab_members;
 use tools::etcd::flag_names;
 
-/// Which entries of a directory.
+/// Which directory entries to offer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Wanted {
     Files,
     Directories,
 }
 
-/// Most keys that are looked at.
+/// The maximum number of keys to read.
 const KEYS_MAX: u32 = 2000;
-/// With more keys than this only the next part of each is shown.
+/// With more keys than this, only the next path segment of each is offered.
 const WHOLE_KEYS_MAX: usize = 12;
 
 /// Entries of a directory. Those that begin with a dot are offered when a dot is typed.
@@ -44,7 +44,7 @@ pub(super) fn files(typed: Typed<'_>, state: &State<'_>, wanted: Wanted) -> Offe
     offers
 }
 
-/// Names of variables; what is typed is the name alone.
+/// Variable names. Only the name is treated as typed text, without the `$`.
 pub(super) fn variables(text: &str, from: usize, braces: bool, state: &State<'_>) -> Offers {
     let mut offers = Offers::new(Typed::new(&text[from..]));
     for name in state.names.variables() {
@@ -70,7 +70,7 @@ pub(super) fn exports(
     Some(offers)
 }
 
-/// The variables that the client reads, with a `=`.
+/// Adds the environment variables that `etcdctl` reads, each followed by `=`.
 pub(super) fn add_settings(offers: &mut Offers, state: &State<'_>) {
     offers.add("ETCDCTL_API=", "2 or 3: which of its two APIs etcdctl speaks", End::Open);
     let root = outline::place(state.profile, Api::V3, &[]).unwrap_or_default();
@@ -101,7 +101,7 @@ pub(super) fn assigned(
     tool::value(typed, &flag, Api::V3, state, asked)
 }
 
-/// `lab` commands, with what their arguments can be.
+/// The `lab` commands and their descriptions.
 const LAB: &[(&str, &str)] = &[
     ("kill", "a member's process ends at once"),
     ("stop", "a member's process ends in good order"),
@@ -196,13 +196,13 @@ pub(super) fn etcd(typed: Typed<'_>, words: &[Option<String>], state: &State<'_>
     offers
 }
 
-/// The cluster's keys that begin so: all of them, or as parts up to the next `/` where there are many.
+/// The cluster's keys with the typed prefix. If there are many, each is cut at the next `/`.
 pub(super) fn keys(typed: Typed<'_>, asked: &mut Asked<'_>) -> Option<Offers> {
     let range = || LookRange::prefix(typed.text.as_bytes(), KEYS_MAX);
     let looked = asked.look(|| Look { ranges: vec![range()], ..Look::default() })?;
     let pairs = looked.ranges.first();
     let keys = pairs.into_iter().flat_map(|pairs| &pairs.pairs);
-    // A key that is no text cannot be typed.
+    // Keys that are not UTF-8 cannot be typed.
     let keys: Vec<&str> = keys.filter_map(|pair| std::str::from_utf8(&pair.key).ok()).collect();
     let mut offers = Offers::new(typed);
     offers.more = pairs.is_some_and(|pairs| pairs.count > pairs.pairs.len() as u64);
@@ -210,12 +210,12 @@ pub(super) fn keys(typed: Typed<'_>, asked: &mut Asked<'_>) -> Option<Offers> {
     Some(offers)
 }
 
-/// Names with slashes, whole or up to the next slash.
+/// Adds slash-separated names, in full or up to the next slash.
 pub(super) fn add_paths(offers: &mut Offers, typed: Typed<'_>, paths: &[&str]) {
     let whole = paths.len() <= WHOLE_KEYS_MAX;
     let mut groups: Vec<(&str, usize)> = Vec::new();
     for path in paths.iter().filter(|path| path.starts_with(typed.text)) {
-        // The slash that is typed last opens the part that is wanted next.
+        // Search only after the typed text, so that a trailing slash selects the next segment.
         let next = path[typed.text.len()..].find('/').map(|at| typed.text.len() + at + 1);
         let part = match next.filter(|_| !whole) {
             Some(end) => &path[..end],
@@ -240,7 +240,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_command_of_lab_is_one() {
+    fn every_offered_lab_command_exists() {
         for (verb, _) in LAB.iter().filter(|(verb, _)| *verb != "help") {
             let answer = frame::parse_lab_words(&[verb.to_string()]);
             let unknown = answer.is_err_and(|text| text.starts_with("unknown command"));

@@ -1,4 +1,4 @@
-//! Whatever stands in the line: completion answers, and adds to the word that was begun.
+//! Property tests: completion handles any line and only extends the word at the cursor.
 
 use std::rc::Rc;
 
@@ -13,7 +13,7 @@ use super::{State, complete};
 use crate::host::machine;
 use crate::names::Names;
 
-/// Words and pieces of words that mean something.
+/// Words and fragments that are meaningful to the completer.
 const PIECES: &[&str] = &[
     "etcdctl",
     "kubectl",
@@ -148,7 +148,7 @@ fn check(line: &str, cursor: u32, profile: Profile) {
         if !whole {
             words.push(after.word.value.clone());
         }
-        // A redirection's target and an assignment are no words.
+        // Redirection targets and assignments do not count as words.
         others.truncate(words.len());
         assert_eq!(words[..others.len()], others[..], "{line:?} became {text:?}");
         assert_eq!(after.commands, before.commands, "{line:?} became {text:?}");
@@ -184,7 +184,7 @@ proptest! {
 }
 
 #[test]
-fn long_lines_are_read_once() {
+fn long_lines_are_scanned_only_once() {
     for piece in ["$(", "'", "\"", "`", "${a", "a ", "$((", "<<E\n", "\\", "(", ")"] {
         check(&piece.repeat(20_000), u32::MAX, Profile::V3_4);
     }

@@ -1,11 +1,11 @@
-//! What a member answered, in other words: leases, revisions, logins, membership, space.
+//! Tips for errors returned by a member: leases, revisions, authentication, membership, quota.
 
 use super::Rule;
 use super::case::Case;
 
 pub(super) const RULES: &[Rule] = &[table, old_key, permission, restore];
 
-/// An answer and what a teacher would say of it.
+/// Error texts and their tips.
 const SAID: &[(&str, &str)] = &[
     (
         "requested lease not found",
@@ -118,8 +118,8 @@ const SAID: &[(&str, &str)] = &[
 ];
 
 fn table(case: &Case<'_>) -> Option<String> {
-    // One of several commands was answered so though a later one succeeded; 3.4 only warns of a login
-    // that was not asked for.
+    // With several commands, an earlier one may have failed even if the last succeeded. 3.4 only
+    // warns about credentials when authentication is off.
     let warned = case.says("authentication is not enabled");
     let failed = case.code != 0 || case.commands.len() > 1 || warned;
     let is_tool = failed && case.calls().next().is_some();
@@ -128,7 +128,7 @@ fn table(case: &Case<'_>) -> Option<String> {
     Some((*hint).to_string())
 }
 
-/// The answers of the old API.
+/// Errors of the v2 API.
 fn old_key(case: &Case<'_>) -> Option<String> {
     case.calls().next()?;
     let line = case.output.lines().find(|line| line.starts_with("Error:  "))?;
@@ -151,7 +151,7 @@ fn permission(case: &Case<'_>) -> Option<String> {
     })
 }
 
-/// A restore into a directory that is there.
+/// A restore into an existing directory.
 fn restore(case: &Case<'_>) -> Option<String> {
     let path = case.between("Error: data-dir \"", "\" exists")?;
     Some(format!(

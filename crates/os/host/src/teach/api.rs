@@ -1,4 +1,4 @@
-//! The two APIs of etcdctl mixed up: commands and flags of the one under the other.
+//! Tips for mixing up etcdctl's v2 and v3 commands and flags.
 
 use etcdctl::outline::{self, Api};
 
@@ -25,7 +25,7 @@ fn version_number(case: &Case<'_>) -> Option<String> {
     Some(format!("ETCDCTL_API is {value}; etcdctl knows 2 and 3. Type: export ETCDCTL_API=3"))
 }
 
-/// What does in v3 what the old command did.
+/// The v3 replacement for each v2 command.
 const INSTEAD: &[(&str, &str)] = &[
     ("set", "etcdctl put KEY VALUE"),
     ("update", "etcdctl put KEY VALUE"),
@@ -77,7 +77,7 @@ fn new_command(case: &Case<'_>) -> Option<String> {
     ))
 }
 
-/// Flags by their old and their new names.
+/// v2 flags and their v3 replacements.
 const FLAGS: &[(&str, &str)] = &[
     ("ca-file", "--cacert"),
     ("cert-file", "--cert"),
@@ -138,7 +138,7 @@ fn directory(case: &Case<'_>) -> Option<String> {
     let call = case
         .calls()
         .find(|call| call.api == Some(Api::V2) && call.words.iter().any(|word| word == "get"))?;
-    // Flags that the old API does not have lead nowhere, so the command is found by its name.
+    // Unknown flags make the v2 command lookup fail, so find the command by name.
     let mut words = call.words.iter().filter(|word| !word.starts_with('-'));
     words.find(|word| *word == "get");
     let key = words.next()?;
@@ -152,7 +152,7 @@ fn directory(case: &Case<'_>) -> Option<String> {
     })
 }
 
-/// The members do not serve the old API.
+/// The members do not serve the v2 API.
 fn old_api_off(case: &Case<'_>) -> Option<String> {
     let failed = case.code != 0 && case.calls().any(|call: Call| call.api == Some(Api::V2));
     let off = case.says("404 page not found")

@@ -1,4 +1,4 @@
-//! What the rules look at.
+//! The input to tip rules.
 
 use bash::scan::{self, Simple};
 use etcdctl::outline::{self, Api, Place};
@@ -7,11 +7,11 @@ use proto::Profile;
 use crate::complete::api_of;
 use crate::names::Names;
 
-/// A line that has ended.
+/// A finished command line.
 pub(super) struct Case<'a> {
     pub(super) line: &'a str,
     pub(super) code: i32,
-    /// The end of what it showed.
+    /// The tail of its output.
     pub(super) output: &'a str,
     pub(super) profile: Profile,
     pub(super) names: &'a Names,
@@ -24,9 +24,9 @@ pub(super) struct Case<'a> {
 /// One `etcdctl` command of the line.
 pub(super) struct Call {
     pub(super) api: Option<Api>,
-    /// The words after `etcdctl`; those that only a run can tell are empty.
+    /// The words after `etcdctl`. Those whose value is only known at run time are empty.
     pub(super) words: Vec<String>,
-    /// Where they lead, unless they are wrong.
+    /// The subcommand that the words resolve to, if they are valid.
     pub(super) place: Option<Place>,
 }
 
@@ -62,7 +62,7 @@ impl<'a> Case<'a> {
         })
     }
 
-    /// The text behind `before` up to `after`, where the output has both.
+    /// The output between `before` and `after`, if both are on one line.
     pub(super) fn between(&self, before: &str, after: &str) -> Option<&'a str> {
         let (_, rest) = self.output.split_once(before)?;
         rest.split_once(after).map(|(text, _)| text).filter(|text| !text.contains('\n'))
@@ -86,8 +86,8 @@ impl Call {
         })
     }
 
-    /// The words that are no flags, behind the command's name. Values of flags are among them where
-    /// they stand alone.
+    /// The words after the command name that do not start with `-`. This includes flag values given
+    /// as separate words.
     pub(super) fn arguments(&self) -> Vec<&str> {
         let named = self.place.as_ref().map_or(1, |place| place.path.len());
         let plain = self.words.iter().map(String::as_str).filter(|word| !word.starts_with('-'));

@@ -1,4 +1,4 @@
-//! Calls that never reached a member, or were not answered in time.
+//! Tips for requests that never reached a member or timed out.
 
 use etcdctl::outline::Api;
 
@@ -16,7 +16,7 @@ pub(super) const RULES: &[Rule] = &[
     late,
 ];
 
-/// A certificate or `https` where the member speaks plainly.
+/// A certificate or `https` for a member that serves plain HTTP.
 fn tls_to_plain(case: &Case<'_>) -> Option<String> {
     let said = case.says("first record does not look like a TLS handshake")
         || case.says("server gave HTTP response to HTTPS client");
@@ -51,7 +51,7 @@ fn failed_call(case: &Case<'_>) -> Option<Call> {
     case.calls().next().filter(|_| case.code != 0)
 }
 
-/// The endpoints that a call was for: of its flag, of the variable, or the default.
+/// A call's endpoints: from its flag, the environment variable or the default.
 fn endpoints(case: &Case<'_>, call: &Call) -> Vec<String> {
     let at = call.words.iter().position(|word| word.starts_with("--endpoints"));
     let given = at.and_then(|at| match call.words[at].split_once('=') {
@@ -70,7 +70,7 @@ fn own_port(endpoint: &str) -> Option<u16> {
     port.parse().ok()
 }
 
-/// No connection came to be.
+/// Whether the connection could not be established.
 fn is_unconnected(case: &Case<'_>) -> bool {
     case.says("all SubConns are in TransientFailure") || case.says("connect: connection refused")
 }
@@ -80,7 +80,7 @@ fn wants_tls(case: &Case<'_>, call: &Call) -> bool {
     https || ["cacert", "cert", "key"].iter().any(|flag| call.has_flag(flag))
 }
 
-/// `https` where nothing else is said.
+/// A TLS connection failed without a more specific error.
 fn unconnected_tls(case: &Case<'_>) -> Option<String> {
     let call = failed_call(case)?;
     let wants = call.api == Some(Api::V3) && wants_tls(case, &call);
@@ -91,7 +91,7 @@ fn unconnected_tls(case: &Case<'_>) -> Option<String> {
     })
 }
 
-/// Nobody listens there.
+/// Nothing is listening on the endpoint.
 fn refused(case: &Case<'_>) -> Option<String> {
     let call = failed_call(case)?;
     if !is_unconnected(case) || call.api != Some(Api::V3) || wants_tls(case, &call) {
@@ -130,7 +130,7 @@ fn refused(case: &Case<'_>) -> Option<String> {
     })
 }
 
-/// The server itself says so.
+/// The server reports a timeout or no leader.
 fn no_quorum(case: &Case<'_>) -> Option<String> {
     let said = case.says("etcdserver: request timed out") || case.says("etcdserver: no leader");
     said.then(|| {

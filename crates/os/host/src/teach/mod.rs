@@ -1,9 +1,8 @@
-//! The teacher's line: after a line has ended, perhaps one or two sentences on why it failed or what
-//! it probably meant. Never part of a tool's output, and nothing is said where it would be a guess.
+//! Tips: one or two sentences after a command, explaining why it failed or what was probably meant.
+//! A tip is never part of a tool's output, and none is shown if it would be a guess.
 //!
-//! A rule looks at a [`Case`]: the line, its words, how it ended, what it showed, and which API and
-//! release are in force. The rules stand in tables, one file for each kind; the first that has
-//! something to say is heard.
+//! A rule inspects a [`Case`]: the line, its words, exit status and output, and the active API and
+//! release. Rules are listed in tables, one file per category. The first matching rule wins.
 
 mod answers;
 mod api;
@@ -22,28 +21,28 @@ use bash::Shell;
 use crate::names::{Names, lab_members};
 use case::Case;
 
-/// Has something to say about a case, or not.
+/// Returns a tip if the rule matches.
 type Rule = fn(&Case<'_>) -> Option<String>;
 
-/// All rules; those that know more come first.
+/// All rules, the most specific first.
 const RULES: &[&[Rule]] =
     &[shell::RULES, api::RULES, usage::RULES, connection::RULES, answers::RULES];
 
-/// So much of what a line showed is kept: its end.
+/// How much of the tail of a command's output is kept.
 const HEARD_BYTES_MAX: usize = 16 << 10;
 
-/// Listens to a console, and knows the shell's names as of the last command's end.
+/// Generates a console's tips, and holds the shell's names as of the last command.
 #[derive(Default)]
 pub(crate) struct Teacher {
-    /// A person is there to be taught.
+    /// Tips are only generated on a terminal.
     is_on: Cell<bool>,
     names: RefCell<Names>,
     /// The command that runs, as typed.
     command: RefCell<String>,
     heard: RefCell<Vec<u8>>,
-    /// What there is to say once the entry has ended.
+    /// The tip to show when the entry ends.
     thought: RefCell<Option<String>>,
-    /// The last entry that was told that it waits.
+    /// The last entry that got the waiting-for-input tip.
     waited: Cell<u64>,
 }
 
@@ -57,14 +56,14 @@ impl Teacher {
         self.names.borrow()
     }
 
-    /// The console reads this command; nothing if it could not be read.
+    /// Records the command being read. It is empty if it could not be read.
     pub(crate) fn reads(&self, command: &str) {
         if self.is_on.get() {
             self.command.replace(command.into());
         }
     }
 
-    /// The console shows this.
+    /// Records console output.
     pub(crate) fn hear(&self, bytes: &[u8]) {
         if !self.is_on.get() {
             return;
@@ -77,7 +76,7 @@ impl Teacher {
         }
     }
 
-    /// A command ended. Of several in an entry the first that calls for words gets them.
+    /// Called when a command ends. In an entry with several commands, only the first tip is kept.
     pub(crate) fn after_command(&self, shell: &Shell, code: i32) {
         self.names.replace(Names::of(shell));
         if !self.is_on.get() {
@@ -96,8 +95,8 @@ impl Teacher {
         self.thought.replace(hint(&case));
     }
 
-    /// A program of that entry waits for a line. Who forgot a value sees nothing happen, and whatever is
-    /// typed next becomes the value.
+    /// The tip for a program in this entry that is waiting for input. A user who forgot the value
+    /// would otherwise see nothing happen, and the next line typed would become the value.
     pub(crate) fn waits(&self, exec: u64) -> Option<String> {
         let is_write = {
             let command = self.command.borrow();
@@ -109,7 +108,7 @@ impl Teacher {
         is_news.then(|| text.into())
     }
 
-    /// The entry ended: what there is to say, before the end itself is told.
+    /// Takes the tip to show before the entry's end is reported.
     pub(crate) fn thought(&self) -> Option<String> {
         self.thought.take()
     }

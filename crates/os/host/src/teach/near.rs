@@ -1,7 +1,7 @@
-//! Which known name is near to one that was typed.
+//! Finds the known name closest to a misspelt one.
 
-/// The one name that is nearest, if it is near enough to be meant: one edit for short words, two for
-/// longer ones. An edit is a letter too many, too few, another one, or two that changed places.
+/// The unique nearest name within one edit for short words, or two for longer ones. An edit is an
+/// insertion, deletion, substitution or transposition.
 pub(super) fn nearest<'a>(
     typed: &str,
     names: impl IntoIterator<Item = &'a str>,
@@ -25,7 +25,7 @@ pub(super) fn nearest<'a>(
     best.filter(|_| alone).map(|(_, name)| name)
 }
 
-/// Edits between two words, in letters.
+/// The edit distance between two words, in characters.
 fn distance(left: &str, right: &str) -> usize {
     let left: Vec<char> = left.chars().collect();
     let right: Vec<char> = right.chars().collect();

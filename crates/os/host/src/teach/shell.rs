@@ -1,5 +1,5 @@
-//! What went wrong before any program ran: pasted prompts, typographic quotes, names that are not
-//! there, and the shell's own syntax.
+//! Tips for errors before any program runs: pasted prompts, typographic quotes, unknown commands
+//! and shell syntax.
 
 use bash::scan::Simple;
 use etcdctl::outline::{self, Api};
@@ -63,14 +63,14 @@ fn commented_prompt(case: &Case<'_>) -> Option<String> {
 
 const CURLY: &[char] = &['“', '”', '„', '‘', '’', '«', '»'];
 
-/// Quotes of a word processor around words.
+/// Typographic quotes around words.
 fn typographic_quotes(case: &Case<'_>) -> Option<String> {
     let is_curly = |word: &String| word.starts_with(CURLY) || word.ends_with(CURLY);
     let mut words = case.commands.iter().flat_map(|simple| simple.words.iter().flatten());
     let assigned = case.commands.iter().flat_map(|simple| &simple.assigns);
     let mut values = assigned.filter_map(|(_, value)| value.as_ref());
     let found = words.any(is_curly) || values.any(is_curly);
-    // Inside straight quotes they are wanted.
+    // Inside straight quotes they are intentional.
     let inside =
         ["\"“", "'“", "\"„", "'„", "'«", "\"«", "\"‘"].iter().any(|pair| case.line.contains(pair));
     (found && !inside).then(|| {
@@ -79,7 +79,7 @@ fn typographic_quotes(case: &Case<'_>) -> Option<String> {
     })
 }
 
-/// Dashes of a word processor before flags.
+/// Typographic dashes before flags.
 fn typographic_dash(case: &Case<'_>) -> Option<String> {
     let dashed = |word: &&String| {
         word.starts_with(['–', '—', '−']) && word.chars().any(|c| c.is_ascii_alphabetic())
@@ -90,7 +90,7 @@ fn typographic_dash(case: &Case<'_>) -> Option<String> {
     Some(format!("{word} begins with a long dash, which is no flag to any tool. Type --{name}"))
 }
 
-/// A space that does not separate.
+/// A non-breaking space.
 fn hard_space(case: &Case<'_>) -> Option<String> {
     (case.code != 0 && case.line.contains('\u{a0}')).then(|| {
         "There is a non-breaking space in this line, which does not part words. Type an ordinary space in its place.".into()
@@ -168,7 +168,7 @@ fn kubernetes(case: &Case<'_>) -> Option<String> {
     })
 }
 
-/// What stands for programs that are missing.
+/// Alternatives to programs that the lab does not have.
 fn not_here(case: &Case<'_>) -> Option<String> {
     let name = absent(case)?;
     let text = match name {
@@ -196,7 +196,7 @@ fn lost_variable(case: &Case<'_>) -> Option<String> {
     })
 }
 
-/// An archive of etcd's that came from outside.
+/// A downloaded etcd release archive.
 fn release(case: &Case<'_>) -> Option<String> {
     let (_, rest) = case.line.split_once("/etcd-v")?;
     let (version, rest) = rest.split_once("-linux-")?;
@@ -206,7 +206,7 @@ fn release(case: &Case<'_>) -> Option<String> {
     })
 }
 
-/// `curl` without `-L`, which saves where the archive has gone.
+/// `curl` without `-L`, which saves the redirect instead of the archive.
 fn moved(case: &Case<'_>) -> Option<String> {
     let asks = case.line.contains("curl") && case.line.contains("releases/download");
     let follows = case.line.split_whitespace().any(|word| {

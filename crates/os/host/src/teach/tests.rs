@@ -1,5 +1,5 @@
-//! Rules against outputs: nothing that a line could show brings a rule down, and what members with
-//! certificates say, as it was measured on etcd 3.5.1.
+//! Checks that no output makes a rule panic, and tests the TLS tips against errors recorded from
+//! etcd 3.5.1.
 
 use proptest::prelude::*;
 use proto::Profile;

@@ -1,5 +1,4 @@
-//! The right command with wrong words: flags that are misspelt or of another command, values without
-//! quotes, arguments that are missing or too many.
+//! Tips for usage errors: misspelt or misplaced flags, unquoted values, missing or extra arguments.
 
 use etcdctl::outline::{self, Api};
 use posix::{ByteString, path};
@@ -35,7 +34,7 @@ pub(super) const RULES: &[Rule] = &[
 /// The flags of a command, or of the whole tool.
 fn flag_names(case: &Case<'_>, call: &Call) -> Vec<&'static str> {
     let api = call.api.unwrap_or(Api::V3);
-    // The longest beginning that leads somewhere is the command.
+    // The command is the longest prefix of the words that resolves.
     let ends = (0..=call.words.len()).rev();
     let mut places = ends.filter_map(|end| outline::place(case.profile, api, &call.words[..end]));
     let place = places.next().unwrap_or_default();
@@ -99,7 +98,7 @@ fn space_in_list(case: &Case<'_>) -> Option<String> {
     })
 }
 
-/// `put greeting hello world`, which puts `hello` and says OK.
+/// `put greeting hello world`, which stores `hello` and prints OK.
 fn value_without_quotes(case: &Case<'_>) -> Option<String> {
     if case.says("Error: put command needs 1 argument and input from stdin or 2 arguments") {
         return Some("put needs a key and a value: etcdctl put KEY VALUE".into());
@@ -213,7 +212,7 @@ fn bad_format(case: &Case<'_>) -> Option<String> {
     })
 }
 
-/// A revision, a limit or a duration that is none.
+/// An invalid revision, limit or duration.
 fn bad_number(case: &Case<'_>) -> Option<String> {
     let rest = case.between("Error: invalid argument \"", "\" flag")?;
     let (word, flag) = rest.split_once("\" for \"")?;
@@ -256,7 +255,7 @@ fn key_without_certificate(case: &Case<'_>) -> Option<String> {
         .then(|| "A certificate and its key go together: --cert=FILE --key=FILE".into())
 }
 
-/// A file of a flag that is not there.
+/// A flag names a file that does not exist.
 fn no_such_file(case: &Case<'_>) -> Option<String> {
     let before = ["Error: open ", "Error: stat "];
     let path =
@@ -265,7 +264,7 @@ fn no_such_file(case: &Case<'_>) -> Option<String> {
     Some(format!("There is no file {path} on this host. ls {directory} shows what is there."))
 }
 
-/// A flag and its variable at once.
+/// A flag and its environment variable are both set.
 fn shadowed(case: &Case<'_>) -> Option<String> {
     let rest = case.output.split_once("conflicting environment variable")?.1;
     let at = rest.find("ETCDCTL_").or_else(|| rest.find("ETCD_"))?;

@@ -1,6 +1,6 @@
 //! Scripts from a grammar: the same seed gives the same script.
 
-/// Chance from a seed.
+/// A seeded random number generator.
 struct Chance(u64);
 
 impl Chance {

@@ -1,10 +1,11 @@
-//! The same short scripts in this shell and in the machine's own bash with its GNU tools: output and
-//! status must be the same.
+//! Differential tests: short scripts must give the same output and status in this shell and in the
+//! system's bash with GNU tools.
 //!
-//! Scripts come from a grammar by seed, from `corpus.txt`, and from the lines of `mistakes.txt`. They have relative paths only, no `..` and
-//! no network; each runs in an empty folder and environment, for a limited time. Standard error is not
-//! compared: a script's messages name a line, this shell's do not. `ETCD_LAB_SHELL_SCRIPTS` says how many
-//! are generated.
+//! Scripts are generated from a seeded grammar or come from `corpus.txt` and the lines of
+//! `mistakes.txt`. They use only relative paths, no `..` and no network. Each runs with a time
+//! limit in an empty directory and environment. Standard error is not compared, because bash's
+//! messages include a line number and this shell's do not. `ETCD_LAB_SHELL_SCRIPTS` sets the number
+//! of generated scripts.
 
 #![allow(clippy::disallowed_methods)] // the machine's own shell is a real program with real files
 
@@ -19,16 +20,16 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use actor::{Actor, HostInput, HostOutput};
 use host::{Host, HostOptions};
 
-/// Generated scripts of a usual run.
+/// The default number of generated scripts.
 const SCRIPTS: u64 = 300;
-/// So many scripts share a process of bash: starting one is most of the work.
+/// Scripts per bash process, because starting one is most of the cost.
 const BATCH: usize = 50;
-/// What stands between their outputs.
+/// The separator between the scripts' outputs.
 const MARK: &str = "\u{1}end of script ";
 
-/// What bash ends with when its stack does.
+/// bash's exit status after a stack overflow.
 const SEGMENTATION_FAULT: i32 = 128 + 11;
-/// What `timeout` ends with.
+/// The exit status of `timeout` when it expires.
 const TIMED_OUT: i32 = 124;
 
 /// Virtual time for a script.
@@ -40,7 +41,7 @@ fn here(script: &str) -> (String, i32) {
     let epoch_us = now.as_micros() as u64;
     let mut host = Host::new(HostOptions { epoch_us, ..HostOptions::default() });
     let mut inputs = vec![HostInput::Exec { exec: 1, line: script.into() }];
-    // The end of the script is the end of the shell, which may have a trap for it.
+    // Exit the shell after the script, so that an `EXIT` trap runs.
     let mut last = vec![HostInput::Exec { exec: 2, line: "exit".into() }];
     let (mut now, mut text) = (0, Vec::new());
     loop {
@@ -66,7 +67,7 @@ fn here(script: &str) -> (String, i32) {
     }
 }
 
-/// The same in the machine's bash, for several scripts; None where there is none.
+/// Runs several scripts in the system's bash. `None` if bash is not installed.
 fn there(scripts: &[String], folder: &Path) -> Option<Vec<(String, i32)>> {
     let mut all = String::new();
     for (at, script) in scripts.iter().enumerate() {
@@ -106,7 +107,7 @@ fn scratch() -> PathBuf {
     folder
 }
 
-/// The scripts of the corpus: paragraphs, with a line before each that says what it shows.
+/// The scripts of the corpus: one per paragraph, each preceded by a line describing it.
 fn corpus() -> Vec<String> {
     include_str!("corpus.txt")
         .split("\n\n")
@@ -114,7 +115,8 @@ fn corpus() -> Vec<String> {
         .collect()
 }
 
-/// Each line of the list of mistakes as it is, with `set -e` and with `set -u`: which of them end a script?
+/// Each line of `mistakes.txt` run plain, with `set -e` and with `set -u`, to compare which errors
+/// end a script.
 fn mistakes() -> impl Iterator<Item = String> {
     let script = |line, mode| format!("{mode}trap 'echo end' EXIT\n{line}\necho next $?\n");
     let modes = ["", "set -e\n", "set -u\n"];
@@ -123,7 +125,7 @@ fn mistakes() -> impl Iterator<Item = String> {
 }
 
 #[test]
-fn scripts_do_what_they_do_in_bash() {
+fn scripts_behave_as_in_bash() {
     let count = std::env::var("ETCD_LAB_SHELL_SCRIPTS").ok().and_then(|text| text.parse().ok());
     let first =
         std::env::var("ETCD_LAB_SHELL_SEED").ok().and_then(|text| text.parse().ok()).unwrap_or(0);
@@ -140,7 +142,7 @@ fn scripts_do_what_they_do_in_bash() {
             return;
         };
         for (script, (out, status)) in scripts.iter().zip(results) {
-            // An endless recursion, which ours ends with a message.
+            // Skip infinite recursion, which this shell ends with an error message.
             if [SEGMENTATION_FAULT, TIMED_OUT].contains(&status) {
                 continue;
             }

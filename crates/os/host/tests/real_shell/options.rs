@@ -1,5 +1,5 @@
-//! Every option that the machine's own tools and its bash tell of is obeyed here, has nothing to change, or
-//! is named as not in this lab. `--nocapture` shows how many of each there are.
+//! Checks that every option documented by the system's tools and bash is implemented, accepted as a
+//! no-op, or reported as not in this lab. Run with `--nocapture` for the counts.
 
 use std::collections::BTreeMap;
 use std::process::{Command, Stdio};
@@ -7,7 +7,7 @@ use std::process::{Command, Stdio};
 use posix::Effect;
 use tools::{TOOLS, Words};
 
-/// What a program prints of itself; None where there is none.
+/// A system program's stdout and stderr. `None` if it is not installed.
 fn told(program: &str, words: &[&str]) -> Option<String> {
     let mut command = Command::new(program);
     command.args(words).env_clear().env("PATH", "/usr/bin:/bin").env("LC_ALL", "C.UTF-8");
@@ -26,7 +26,7 @@ fn listed(help: &str) -> Vec<String> {
         if !line.starts_with('-') {
             continue;
         }
-        // Two blanks end the options and begin what they do.
+        // Two spaces separate the options from their description.
         let head = line.split("  ").next().unwrap_or_default();
         for word in head.split(|c: char| c == ',' || c.is_whitespace()) {
             let end = word.find(['=', '[', '(', '<']).unwrap_or(word.len());
@@ -51,7 +51,7 @@ fn letters(usage: &str) -> Vec<String> {
     groups.flat_map(str::chars).map(|letter| format!("-{letter}")).collect()
 }
 
-/// Options of one dash and a whole word, as openssl and Go's programs list them.
+/// Single-dash long options, as openssl and Go programs list them.
 fn words(help: &str) -> Vec<String> {
     let lines = help.lines().filter_map(|line| line.trim_start().strip_prefix('-'));
     let name = |line: &str| {
@@ -62,7 +62,7 @@ fn words(help: &str) -> Vec<String> {
     lines.map(name).filter(|name| !name.is_empty() && name != "*").collect()
 }
 
-/// Counts by tool, and what is in no table.
+/// Counts by tool, and the options missing from the tables.
 #[derive(Default)]
 struct Count {
     by_tool: BTreeMap<String, [usize; 3]>,
@@ -101,7 +101,8 @@ fn every_option_of_a_real_tool_is_in_a_table() {
     for tool in TOOLS {
         let Words::Options(options) = tool.words else { continue };
         let name = tool.names[0];
-        // Debian's awk is mawk; its pagers tell of themselves in a pager; what BSD has, others name otherwise.
+        // Not comparable: Debian's awk is mawk, `less` shows its help in a pager, and the others
+        // differ between implementations.
         let is_odd = ["awk", "less", "hostname", "clear", "which"].contains(&name);
         let Some(help) = Some(()).filter(|()| !is_odd).and_then(|()| told(name, &["--help"]))
         else {
@@ -117,7 +118,7 @@ fn every_option_of_a_real_tool_is_in_a_table() {
             continue;
         }
         for option in found {
-            // `-M` tells there how a list is written.
+            // In cut's help, `-M` is range syntax and not an option.
             if (name, &*option) == ("cut", "-M") {
                 continue;
             }
@@ -154,7 +155,7 @@ fn every_option_of_the_real_systemctl_and_journalctl_is_in_a_table() {
 }
 
 #[test]
-fn every_option_of_the_real_makers_of_certificates_is_in_a_table() {
+fn every_option_of_openssl_and_cfssl_is_in_a_table() {
     let commands =
         |program, all: &'static str| all.split(' ').map(move |command| (program, command));
     let openssl =
@@ -179,13 +180,13 @@ fn every_option_of_the_real_makers_of_certificates_is_in_a_table() {
     count.check();
 }
 
-/// Without the lines of openssl's error queue, which begin with the number of a thread.
+/// Removes the lines of openssl's error queue, which start with a thread ID.
 fn without_queue(text: &str) -> String {
     text.lines().filter(|line| !line.contains(":error:")).map(|line| format!("{line}\n")).collect()
 }
 
 #[test]
-fn an_option_that_nobody_has_is_refused_as_the_real_program_refuses_it() {
+fn unknown_options_are_rejected_as_by_the_real_program() {
     for line in [
         "systemctl --no-such",
         "systemctl -Z",

@@ -1,4 +1,5 @@
-//! A TLS connection of a program that is no etcdctl: who is at the other end, and a session for its calls.
+//! A TLS client for programs other than etcdctl: fetches the server's chain and establishes a
+//! session.
 
 use pki::handshake::{ClientConfig, Greeting, RANDOM_BYTES, Server};
 use pki::{Certificate, ExtKeyUsage, VerifyOptions, verify};
@@ -9,12 +10,12 @@ use proto::tls::{FINISHED, HELLO, closed};
 use crate::openssl::verdict;
 use crate::{now_s, random};
 
-/// A server that has said who it is. Nobody has judged it yet.
+/// A server that has sent its certificate chain, which is not verified yet.
 #[derive(Clone, Debug)]
 pub struct Greeted {
     address: String,
     server: Server,
-    /// As it came, its own certificate first. Never empty.
+    /// The chain as received, leaf first. Never empty.
     pub chain: Vec<Certificate>,
 }
 
@@ -23,13 +24,13 @@ pub struct Greeted {
 pub enum ConnectError {
     Refused,
     Lost,
-    /// Whoever listens does not speak TLS.
+    /// The server does not speak TLS.
     NoTls,
-    /// What the server says of the client.
+    /// The server rejected the client with this alert.
     Alert(String),
 }
 
-/// Connects to an address in numbers.
+/// Starts a handshake with an IP address and port.
 pub async fn greet(process: &Process, address: &str) -> Result<Greeted, ConnectError> {
     let greeting = Greeting::new(random(process, RANDOM_BYTES));
     let hello = greeting.message().into();
@@ -48,22 +49,23 @@ pub async fn greet(process: &Process, address: &str) -> Result<Greeted, ConnectE
 }
 
 impl Greeted {
-    /// Why a program that uses openssl does not take the server for the host that it called.
+    /// OpenSSL's reason for rejecting the server as `host`, if there is one.
     pub fn distrust(&self, process: &Process, roots: &[Certificate], host: &str) -> Option<String> {
         verdict(&self.chain, roots, host, now_s(process))
     }
 
-    /// Whether these authorities vouch for the server now, whatever its name is.
+    /// Verifies the chain against `roots` at the current time, without checking the host name.
     ///
     /// # Errors
-    /// Why they do not.
+    /// If the chain is not valid.
     pub fn judge(&self, process: &Process, roots: &[Certificate]) -> Result<(), pki::Error> {
         let usage = ExtKeyUsage::ServerAuth;
         let options = VerifyOptions { roots, host: None, now_s: now_s(process), usage };
         verify(&self.chain, &options)
     }
 
-    /// Says who the client is, if it is asked; the number is for the metadata of calls.
+    /// Finishes the handshake, sending the client certificate if requested. Returns the session ID
+    /// for the metadata of calls.
     pub async fn finish(
         &self,
         process: &Process,

@@ -1,9 +1,9 @@
-//! A server that a program written in Go calls again and again (`crypto/tls` below `net/http` and gRPC): one TLS
-//! session, kept while the server remembers it, and begun anew when it does not.
+//! A persistent client connection as Go programs have it (`crypto/tls` under `net/http` and gRPC).
+//! One TLS session is reused until the server forgets it, and then re-established.
 //!
-//! An `http` address has no session, and its calls just go there. A name may have several addresses: where nobody
-//! listens at one, or none answers in its part of the time, the next is tried. Left out: a system's own authorities, of
-//! which these machines have none.
+//! An `http` address needs no session. If a name has several addresses, the next is tried when one
+//! refuses the connection or uses up its share of the dial timeout. Left out: system CA
+//! certificates, which these machines do not have.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -15,21 +15,22 @@ use posix::{CallResult, Kernel, Stream};
 use proto::Metadata;
 use proto::tls::{FINISHED, HELLO, closed};
 
-/// Stands for a PING frame of HTTP/2. No service begins like it, and whoever answers it is there.
+/// Emulates an HTTP/2 PING frame. No service has this path, so any reply shows that the server is
+/// up.
 const PING: &str = "/http2/Ping";
-/// An address has at least so long, however many there are (`net`'s `partialDeadline`).
+/// The minimum share of the dial timeout per address (`net`'s `partialDeadline`).
 const ADDRESS_US_MIN: u64 = 2_000_000;
 
-/// Why there is no connection, in Go's words.
+/// A connection error, with Go's message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DialError {
-    /// Before anything was said: `dial tcp 127.0.0.1:2379: connect: connection refused`.
+    /// The TCP connection failed: `dial tcp 127.0.0.1:2379: connect: connection refused`.
     Dial(String),
     /// The client does not trust the server: `tls: failed to verify certificate: x509: ...`.
     Distrust(String),
-    /// The server does not take the client: `remote error: tls: bad certificate`.
+    /// The server rejected the client: `remote error: tls: bad certificate`.
     Alert(String),
-    /// Whoever listens does not speak TLS.
+    /// The server does not speak TLS.
     NoTls,
     /// The server has closed the connection.
     Eof,
@@ -46,45 +47,45 @@ impl std::fmt::Display for DialError {
     }
 }
 
-/// One address, and the way to call it.
+/// A connection to one server.
 pub struct Peer {
     /// `host:port`, as its URL has it.
     pub host: String,
     /// None for a connection without TLS.
     tls: Option<Rc<ClientConfig>>,
-    /// A listener without TLS is as good.
+    /// Also accept a server without TLS.
     takes_plain: bool,
-    /// How long all of a name's addresses together may take to answer; None for whoever sees to that himself.
+    /// The dial timeout for all addresses together; `None` if the caller applies its own.
     dial_us: Option<u64>,
-    /// With the address in numbers that it leads to.
+    /// The connected IP address and its session.
     session: RefCell<Option<(String, Session)>>,
-    /// Which of the name's addresses has answered last.
+    /// The index of the address that answered last.
     turn: Cell<usize>,
 }
 
-/// The server's number of a connection; None for one without TLS.
+/// The server's ID for a TLS session; `None` without TLS.
 type Session = Option<u64>;
 
 impl Peer {
-    /// With what it takes to connect; None for a connection without TLS.
+    /// Creates an unconnected peer. `tls` is `None` for plain connections.
     pub fn new(host: impl Into<String>, tls: Option<Rc<ClientConfig>>) -> Peer {
         let (session, turn) = Default::default();
         Peer { host: host.into(), tls, takes_plain: false, dial_us: None, session, turn }
     }
 
-    /// The same, which gives up where no connection comes about in that time (`net.Dialer`'s `Timeout`).
+    /// Sets a dial timeout (`net.Dialer`'s `Timeout`).
     #[must_use]
     pub fn dialing_for(self, dial_us: u64) -> Peer {
         Peer { dial_us: Some(dial_us), ..self }
     }
 
-    /// The same, which does without TLS where nobody speaks it.
+    /// Falls back to a plain connection if the server does not speak TLS.
     #[must_use]
     pub fn or_plain(self) -> Peer {
         Peer { takes_plain: true, ..self }
     }
 
-    /// Where calls may go, in numbers. There is at least one.
+    /// Resolves the host to one or more IP addresses with the port.
     fn addresses(&self, kernel: &dyn Kernel) -> Result<Vec<String>, DialError> {
         let (name, port) = self.host.rsplit_once(':').unwrap_or((&self.host, "443"));
         let all = kernel.addresses(name.trim_matches(['[', ']']));
@@ -122,7 +123,7 @@ impl Peer {
         Err(first.unwrap_or(DialError::Eof))
     }
 
-    /// What calls carry: the session, which begins here if there is none.
+    /// Adds the TLS session to a call's metadata, performing the handshake if necessary.
     async fn metadata(
         &self,
         kernel: &dyn Kernel,
@@ -141,10 +142,10 @@ impl Peer {
         Ok(Metadata { tls_session: session, ..metadata.clone() })
     }
 
-    /// Connects, if there is no connection.
+    /// Connects, unless already connected.
     ///
     /// # Errors
-    /// Why there is none.
+    /// If dialling or the handshake fails.
     pub async fn connect(&self, kernel: &dyn Kernel) -> Result<(), DialError> {
         let connect = async |address: String, until_us| {
             if self.tls.is_some() {
@@ -156,8 +157,8 @@ impl Peer {
         self.at_any(kernel, connect).await
     }
 
-    /// Asks the server whether it is still there; None without a connection. A server that has been started anew
-    /// knows nothing of this one.
+    /// Checks that the connection is alive; `None` if there is none. A restarted server does not
+    /// know the session, so the check fails.
     pub fn ping(&self, kernel: &dyn Kernel) -> Option<impl Future<Output = bool> + use<>> {
         let (address, tls_session) = self.session.borrow().clone()?;
         let metadata = Metadata { tls_session, ..Metadata::default() };
@@ -203,10 +204,10 @@ impl Peer {
         Ok(Some(server.session))
     }
 
-    /// One call. A server that has been started anew does not know the session, and gets a new one.
+    /// Makes a unary call. If the server has restarted and lost the session, establishes a new one.
     ///
     /// # Errors
-    /// Why there is no connection. How a call ends that has one is no error.
+    /// If it cannot connect. A call that fails after connecting is returned as a [`CallResult`].
     pub async fn call(
         &self,
         kernel: &dyn Kernel,
@@ -248,8 +249,8 @@ impl Peer {
         }
     }
 
-    /// Opens a stream on a connection that there is; without one it ends at once, and [`Peer::forget`] and
-    /// [`Peer::connect`] make the next one better.
+    /// Opens a stream on the current connection. Without a valid one the stream ends at once; call
+    /// [`Peer::forget`] and [`Peer::connect`] before retrying.
     pub fn open(&self, kernel: &dyn Kernel, method: &str, metadata: Metadata) -> Box<dyn Stream> {
         if let Some((address, session)) = &*self.session.borrow() {
             return kernel.open(address, method, Metadata { tls_session: *session, ..metadata });
@@ -259,7 +260,7 @@ impl Peer {
         kernel.open(&address, method, metadata)
     }
 
-    /// The connection is no good any more.
+    /// Discards the connection.
     pub fn forget(&self) {
         self.session.take();
     }
@@ -276,7 +277,7 @@ fn greeting(kernel: &dyn Kernel) -> Greeting {
     Greeting::new(words.flatten().take(RANDOM_BYTES).collect())
 }
 
-/// Whether somebody is there who speaks no TLS: he refuses a greeting.
+/// Checks that a plain server is listening. Such a server answers a TLS hello with an error.
 async fn greet(kernel: &dyn Kernel, address: &str) -> Result<(), DialError> {
     let hello = greeting(kernel).message().into();
     match kernel.call(address, HELLO, Metadata::default(), hello).await {
@@ -286,7 +287,7 @@ async fn greet(kernel: &dyn Kernel, address: &str) -> Result<(), DialError> {
     }
 }
 
-/// What comes of an attempt to connect, which has failed at that moment.
+/// Runs a connection attempt, failing with a timeout at `until_us`.
 async fn before<T>(
     kernel: &dyn Kernel,
     address: &str,

@@ -1,10 +1,11 @@
-//! Certificates by hand: `openssl` in the ways and words of 3.0, `cfssl` and `cfssljson` in those of 1.2.
+//! Certificate tools: `openssl` as in version 3.0, and `cfssl` and `cfssljson` as in version 1.2.
 //!
-//! What they write are real certificates and keys, which the real tools take, and the other way round: the
-//! arithmetic is the crate `pki`'s. Chance comes from the machine, so that one seed makes one key.
+//! Their certificates and keys are interchangeable with those of the real tools; crate `pki` does
+//! the cryptography. Randomness comes from the machine, so the same seed gives the same keys.
 //!
-//! Left out: encrypted keys, curves beside P-256, digests before SHA-256, and all that etcd's certificates
-//! do not need; each says so. Of openssl's error queue the lines of missing files stand.
+//! Reported as unsupported: encrypted keys, curves other than P-256, digests older than SHA-256,
+//! and features that etcd's certificates do not need. From OpenSSL's error queue, the lines for
+//! missing files are reproduced.
 
 mod cfssl;
 mod connection;
@@ -18,7 +19,7 @@ use sha1::{Digest as _, Sha1};
 pub use connection::{ConnectError, Greeted, greet};
 pub use dial::{DialError, Peer};
 
-/// The programs of this room, by name.
+/// Looks up this crate's programs by name.
 pub fn find(name: &str) -> Option<Program> {
     match name {
         "openssl" => Some(|process| Box::pin(openssl::openssl(process))),
@@ -28,8 +29,8 @@ pub fn find(name: &str) -> Option<Program> {
     }
 }
 
-/// What comes of an option, without its dash, of one of these programs; `command` is the first word of those that
-/// have one. None where the real program does not know it either.
+/// How a program handles an option, given without its dash. `command` is the subcommand, if any.
+/// Returns `None` if the real program does not have the option either.
 pub fn option_of(program: &str, command: &str, option: &str) -> Option<Effect> {
     match program {
         "openssl" => openssl::effect(command, option),
@@ -41,7 +42,7 @@ pub fn option_of(program: &str, command: &str, option: &str) -> Option<Effect> {
 /// Why a program ends early.
 enum Stop {
     Exit(Exit),
-    /// With this on standard error, and status 1.
+    /// Print this on standard error and exit with status 1.
     Said(String),
 }
 
@@ -59,13 +60,13 @@ impl From<String> for Stop {
 
 type Outcome<T = i32> = Result<T, Stop>;
 
-/// Chance from the machine.
+/// Random bytes from the machine's generator.
 fn random(process: &Process, length: usize) -> Vec<u8> {
     let words = std::iter::repeat_with(|| process.kernel.random_u64().to_be_bytes());
     words.flatten().take(length).collect()
 }
 
-/// A serial number of 20 bytes that is no negative one.
+/// A random, non-negative serial number of 20 bytes.
 fn random_serial(process: &Process) -> Vec<u8> {
     let mut serial = random(process, 20);
     serial[0] &= 0x7f;
@@ -77,7 +78,7 @@ fn now_s(process: &Process) -> i64 {
     i64::try_from(process.kernel.wall_us() / 1_000_000).unwrap_or(i64::MAX)
 }
 
-/// What tells keys apart in certificates.
+/// The key identifier: the SHA-1 hash of the public key.
 fn key_id(key: &PublicKey) -> Vec<u8> {
     Sha1::digest(key.bits()).to_vec()
 }

@@ -1,4 +1,4 @@
-//! How spf13/cobra finds the command that words name, and what it offers for a name that there is not.
+//! spf13/cobra's subcommand lookup and its suggestions for unknown commands.
 
 use crate::pflag::{Flag, FlagSet};
 
@@ -27,7 +27,7 @@ pub fn first_argument(words: &[String], flags: &FlagSet) -> Option<usize> {
     None
 }
 
-/// Commands whose names are near, as the end of an error; empty if there are none.
+/// The "Did you mean this?" suffix of an error; empty if no name is similar.
 pub fn suggestions<'n>(names: impl Iterator<Item = &'n str>, word: &str) -> String {
     let lower = word.to_lowercase();
     let near = |name: &&str| distance(&lower, name) <= 2 || name.starts_with(&lower);
@@ -35,7 +35,7 @@ pub fn suggestions<'n>(names: impl Iterator<Item = &'n str>, word: &str) -> Stri
     if lines.is_empty() { lines } else { format!("\n\nDid you mean this?\n{lines}") }
 }
 
-/// Levenshtein's.
+/// The Levenshtein distance.
 fn distance(a: &str, b: &str) -> usize {
     let b: Vec<char> = b.chars().collect();
     let mut last: Vec<usize> = (0..=b.len()).collect();

@@ -81,12 +81,12 @@ pub fn string(text: &str) -> String {
 /// The same at the end of a text.
 pub fn push_string(out: &mut String, text: &str) {
     out.push('"');
-    // What needs no escape goes there in one piece.
+    // Copy runs that need no escaping in one piece.
     let mut done = 0;
     for (at, byte) in text.bytes().enumerate() {
         let is_plain = match byte {
             b'"' | b'\\' | b'<' | b'>' | b'&' | ..=0x1f => false,
-            // Two separators of lines begin with it.
+            // The first byte of U+2028 and U+2029, which Go escapes.
             0xe2 => !text[at..].starts_with(['\u{2028}', '\u{2029}']),
             _ => true,
         };
@@ -126,7 +126,7 @@ mod tests {
     }
 
     #[test]
-    fn objects_leave_out_what_is_empty() {
+    fn objects_omit_empty_fields() {
         let object =
             Object::new().number_or_none("a", 0u64).string("b", "").bool_or_none("c", true);
         assert_eq!(object.end(), r#"{"b":"","c":true}"#);

@@ -12,13 +12,13 @@ pub fn line(wall_us: u64, pid: u32, level: char, place: &str, text: &str) -> Str
     format!("{level}{day} {clock} {pid:>7} {place}] {text}\n")
 }
 
-/// How a program says that it ends since its command has failed (`component-base/cli`).
+/// The line that a program logs when its command fails (`component-base/cli`).
 pub fn command_failed(wall_us: u64, pid: u32, why: &str) -> String {
     let text = format!("\"command failed\"{}", value("err", why));
     line(wall_us, pid, 'E', "run.go:72", &text)
 }
 
-/// A name with its value, and a space before them. A text of several lines stands by itself.
+/// A key and value with a leading space. A multi-line value is written as an indented block.
 pub fn value(name: &str, text: &str) -> String {
     if !text.contains('\n') {
         return format!(" {name}={}", quote(text.as_bytes()));
@@ -41,7 +41,7 @@ mod tests {
     }
 
     #[test]
-    fn values_of_several_lines_stand_by_themselves() {
+    fn multi_line_values_are_indented_blocks() {
         assert_eq!(value("a", "b\"c"), " a=\"b\\\"c\"");
         assert_eq!(value("a", "b\nc\n"), " a=<\n\tb\n\tc\n >");
     }

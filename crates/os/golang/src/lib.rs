@@ -1,7 +1,7 @@
-//! What Go's libraries print and read, as far as the tools written in Go show it: `strconv`, `time`,
-//! `encoding/json` and `csv`, `net/url`, `text/tabwriter`, humanize, the lines of zap and klog, and pflag. A file for each.
+//! The parsing and formatting of Go libraries, one per module: `strconv`, `time`, `encoding/json`,
+//! `encoding/csv`, `net/url`, `text/tabwriter`, humanize, zap, klog, cobra and pflag.
 //!
-//! It knows no tool. Left out is whatever no tool of the lab shows.
+//! The crate depends on no tool, and covers only behaviour that is visible through the lab's tools.
 
 pub mod cobra;
 pub mod csv;

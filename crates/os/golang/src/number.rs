@@ -45,7 +45,7 @@ fn prefix(digits: &str) -> Option<(u32, String)> {
     } else {
         (10, lower.as_str(), false)
     };
-    // An underscore must stand between two digits, or between a prefix and a digit.
+    // An underscore must be between two digits, or between a prefix and a digit.
     let leading = rest.starts_with('_') && !prefixed;
     if leading || rest.ends_with('_') || rest.contains("__") {
         return None;
@@ -64,7 +64,7 @@ pub fn parse_bool(text: &str) -> Result<bool, String> {
 
 /// A float as `strconv.FormatFloat(value, 'g', -1, 64)` writes it, which is what YAML shows.
 pub fn format_float(value: f64) -> String {
-    // With the shortest form Go asks whether six digits would do.
+    // For the shortest form, Go picks the notation as if the precision were 6.
     format_shortest(value, -4, 6).unwrap_or_else(|| value.to_string())
 }
 
@@ -73,7 +73,8 @@ pub fn format_json_float(value: f64) -> String {
     format_shortest(value, -6, 21).unwrap_or_else(|| value.to_string())
 }
 
-/// The fewest digits that tell a float from its neighbours, with an exponent if that lies outside of the limits.
+/// The shortest digits that round-trip, in scientific notation if the exponent is outside the
+/// limits.
 fn format_shortest(value: f64, lowest: i32, highest: i32) -> Option<String> {
     let scientific = format!("{value:e}");
     let (mantissa, exponent) = scientific.split_once('e')?;

@@ -1,8 +1,8 @@
-//! What can stand at the end of a line of a tool that is built on cobra, for whoever completes it.
+//! Completion context for the command line of a cobra-based tool.
 
 use crate::pflag::FlagSet;
 
-/// A place behind some words.
+/// The context after some arguments.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Outline {
     /// The commands that the words name: `kubectl create deployment`.
@@ -22,7 +22,8 @@ pub struct Outline {
 }
 
 impl Outline {
-    /// Of the words behind the commands of `path`. A flag that nobody knows is taken for one without a value.
+    /// Analyses the arguments after the commands in `path`. Unknown flags are assumed to take no
+    /// value.
     pub fn new(
         path: &str,
         commands: Vec<(&'static str, String)>,
@@ -49,7 +50,7 @@ impl Outline {
                     };
                     (flags.find(name), value)
                 }
-                // Of several letters the last one that is known can have a value.
+                // In a cluster of short flags, the first that takes a value consumes the rest.
                 (None, Some(letters)) if !letters.is_empty() => {
                     let takes = |(_, letter): &(usize, char)| {
                         flags.find_short(*letter).is_some_and(|flag| flag.spec.bare.is_none())
@@ -81,7 +82,7 @@ impl Outline {
         outline
     }
 
-    /// What a flag was set to last.
+    /// The last value given for a flag.
     pub fn given(&self, name: &str) -> Option<&str> {
         self.given.iter().rev().find(|(own, _)| *own == name).map(|(_, value)| value.as_str())
     }

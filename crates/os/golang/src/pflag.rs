@@ -1,14 +1,14 @@
-//! Command-line flags as spf13/pflag reads them, with its error texts.
+//! Command-line flags as spf13/pflag parses them, with its error messages.
 //!
-//! Kept: long and short forms, `=`, clustered shorthands, `--`, flags between arguments, flags that may stand
-//! without their value, and the values that etcdctl and kubectl have. Left out: what a deprecated flag says.
+//! Supports long and short forms, `=`, clustered shorthands, `--`, flags between arguments,
+//! optional values, and the value types of etcdctl and kubectl. Left out: deprecation warnings.
 
 use proto::Profile;
 
 use crate::releases::Releases;
 use crate::{csv, duration, number, quote};
 
-/// What a flag holds.
+/// The type of a flag's value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
     Bool,
@@ -30,14 +30,15 @@ pub struct Spec {
     pub kind: Kind,
     /// As one would type it.
     pub default: &'static str,
-    /// What it is when it stands without a value. Such a flag takes one only behind `=`.
+    /// The value if the flag is given without one (`NoOptDefVal`). Such a flag takes a value only
+    /// after `=`.
     pub bare: Option<&'static str>,
     pub usage: &'static str,
     /// Which releases have it.
     pub releases: Releases,
     /// Whether its command fails without it.
     pub required: bool,
-    /// What help calls its value, where that is not its kind.
+    /// The value's name in the help text, if it differs from the type's.
     pub value_name: Option<&'static str>,
 }
 
@@ -166,7 +167,7 @@ fn parse(kind: Kind, text: &str) -> Result<Value, String> {
 #[derive(Debug, Default)]
 pub struct FlagSet {
     flags: Vec<Flag>,
-    /// How many arguments stood before `--`, if there was one.
+    /// The number of arguments before `--`, if there was one.
     dash: Option<usize>,
 }
 
@@ -176,12 +177,12 @@ impl FlagSet {
         self.flags.extend(there.map(|spec| Flag::new(spec, inherited)));
     }
 
-    /// The flags of a tool that knows no releases.
+    /// Adds flags without filtering them by release.
     pub fn declare(&mut self, specs: &'static [Spec], inherited: bool) {
         self.flags.extend(specs.iter().map(|spec| Flag::new(spec, inherited)));
     }
 
-    /// How many arguments stood before `--` (cobra's `ArgsLenAtDash`).
+    /// The number of arguments before `--` (cobra's `ArgsLenAtDash`).
     pub fn dash(&self) -> Option<usize> {
         self.dash
     }
@@ -193,7 +194,7 @@ impl FlagSet {
         flags
     }
 
-    /// Why the command cannot run: flags that it needs were not given.
+    /// Fails if a required flag is not set.
     pub fn check_required(&self) -> Result<(), String> {
         let missing = |flag: &&&Flag| flag.spec.required && !flag.changed;
         let names: Vec<String> = self
@@ -327,7 +328,7 @@ impl FlagSet {
             let Some(flag) =
                 self.flags.iter_mut().find(|flag| flag.spec.shorthand == Some(shorthand))
             else {
-                // pflag looks at bytes, so the first byte of a longer character is what it quotes.
+                // pflag works on bytes, so it quotes the first byte of a multi-byte character.
                 let byte = quote::quote_char(char::from(cluster.as_bytes()[0]));
                 return Err(format!("unknown shorthand flag: {byte} in -{cluster}"));
             };

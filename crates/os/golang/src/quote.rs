@@ -1,7 +1,7 @@
 //! Go's quoted strings: `%q` of bytes and of a single character, and zap's JSON strings.
 //!
-//! Printable is what Rust's `escape_debug` leaves alone, minus blanks other than the space; it may
-//! differ from Go's tables where their Unicode versions differ.
+//! A character is printable if Rust's `escape_debug` does not escape it and it is not whitespace
+//! other than the space. This may differ from Go's tables where the Unicode versions differ.
 
 use std::fmt::Write;
 
@@ -57,7 +57,7 @@ fn is_printable(character: char) -> bool {
     character.is_ascii_graphic() || text.escape_debug().eq(text.chars())
 }
 
-/// `strconv.Unquote` of a literal in double or back quotes; `None` for what is none.
+/// `strconv.Unquote` of a literal in double or back quotes; `None` if it is invalid.
 pub fn unquote(literal: &str) -> Option<Vec<u8>> {
     if let Some(raw) = literal.strip_prefix('`') {
         let raw = raw.strip_suffix('`').filter(|raw| !raw.contains('`'))?;
@@ -77,7 +77,7 @@ pub fn unquote(literal: &str) -> Option<Vec<u8>> {
     Some(bytes)
 }
 
-/// What comes after a backslash; returns the rest.
+/// Decodes the escape after a backslash and returns the rest.
 fn unescape<'t>(text: &'t str, bytes: &mut Vec<u8>) -> Option<&'t str> {
     const SINGLE: [(&str, u8); 9] = [
         ("a", 7),

@@ -1,4 +1,4 @@
-//! Which releases have a command or a flag: the profiles that it came with and went after.
+//! The range of releases that have a command or flag.
 
 use proto::Profile;
 

@@ -56,7 +56,8 @@ impl Columns {
         Columns { remembers: true, ..self }
     }
 
-    /// Aligns every run of lines that share a tab-terminated column. What stands behind the last tab is no cell.
+    /// Aligns every run of lines that share a tab-terminated column. Text after the last tab is not
+    /// a cell.
     pub fn align(&mut self, text: &str) -> String {
         let lines: Vec<Vec<&str>> =
             text.split('\n').map(|line| line.split('\t').collect()).collect();

@@ -1,11 +1,10 @@
-//! Timestamps in the two forms that show: zap's ISO 8601 and capnslog's. The zone is UTC, as on the
-//! lab's hosts.
+//! Log timestamps: zap's ISO 8601 format and capnslog's. The zone is UTC, as on the lab's hosts.
 
 use proto::date::{DAY_S, civil};
 
 /// Year, month, day, hour, minute, second of a wall clock.
 fn parts(wall_us: u64) -> [i64; 6] {
-    // All microseconds that 64 bits hold are fewer seconds than that.
+    // Any `u64` of microseconds fits in an `i64` of seconds.
     let unix_s = (wall_us / 1_000_000) as i64;
     let ((year, month, day), second) = (civil(unix_s / DAY_S), unix_s % DAY_S);
     [year, month, day, second / 3_600, second / 60 % 60, second % 60]

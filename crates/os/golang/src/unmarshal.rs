@@ -1,8 +1,7 @@
-//! encoding/json's reading: a value from text, or the scanner's own error text.
+//! encoding/json's decoder, with the scanner's error messages.
 //!
-//! Left out: errors about types (whoever reads a value takes what does not fit for missing), and
-//! numbers are kept as they are written. Nesting is limited far below Go's ten thousand, for the
-//! stack's sake.
+//! There are no type errors: accessors treat a value of the wrong type as missing. Numbers are kept
+//! as text. Nesting is limited far below Go's 10,000 levels to avoid a stack overflow.
 
 use std::fmt::Display;
 
@@ -25,7 +24,7 @@ pub enum Value {
 const NULL: &Value = &Value::Null;
 
 impl Value {
-    /// A field of an object; null for what has none.
+    /// A field of an object; null if it is missing or this is not an object.
     pub fn field(&self, name: &str) -> &Value {
         let Value::Object(fields) = self else { return NULL };
         fields.iter().rev().find(|(field, _)| field == name).map_or(NULL, |(_, value)| value)
@@ -233,7 +232,7 @@ impl Reader<'_> {
         }
     }
 
-    /// What follows a backslash. Half a surrogate pair is U+FFFD.
+    /// Decodes the escape after a backslash. An unpaired surrogate becomes U+FFFD.
     fn escape(&mut self) -> Result<char, String> {
         const PLAIN: [(u8, char); 8] = [
             (b'"', '"'),

@@ -33,7 +33,7 @@ impl Url {
         let rest = rest.split(['?', '#']).next().unwrap_or(rest);
         let (authority, path) = match rest.strip_prefix("//") {
             Some(rest) => rest.split_at(rest.find('/').unwrap_or(rest.len())),
-            // What follows a scheme without a slash is opaque, not a path.
+            // After a scheme, text without a leading slash is opaque data, not a path.
             None if scheme.is_some() && !rest.starts_with('/') => ("", ""),
             None => ("", rest),
         };
@@ -67,7 +67,7 @@ fn scheme(url: &str) -> Option<&str> {
     (starts && fits).then_some(scheme)
 }
 
-/// The first error, in the words of net/url or of etcd.
+/// Validates peer URLs and returns the first error, with net/url's or etcd's message.
 pub fn check_urls(urls: &[String]) -> Result<(), String> {
     urls.iter().try_for_each(|url| check(url.trim()))
 }
@@ -91,7 +91,7 @@ fn check(text: &str) -> Result<(), String> {
     }
 }
 
-/// A part of a query as it was before `%2F` and `+` stood for others.
+/// Decodes percent escapes and `+` in a query component.
 pub fn unescaped(text: &str) -> String {
     let (mut bytes, mut rest) = (Vec::new(), text.as_bytes());
     while let [first, after @ ..] = rest {
@@ -111,7 +111,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn urls_come_apart_as_in_go() {
+    fn urls_are_parsed_as_in_go() {
         for (text, scheme, host, path) in [
             ("http://127.0.0.1:1", "http", "127.0.0.1:1", ""),
             ("HTTPS://h/a/b?c#d", "https", "h", "/a/b"),
@@ -132,7 +132,7 @@ mod tests {
     }
 
     #[test]
-    fn urls_are_judged_as_by_etcd() {
+    fn urls_are_validated_as_in_etcd() {
         for (url, error) in [
             ("http://127.0.0.1:2380", ""),
             (" https://m1:2380 ", ""),

@@ -46,7 +46,7 @@ mod tests {
     use crate::time::seconds;
 
     #[test]
-    fn a_line_has_its_fields_behind_its_message() {
+    fn fields_follow_the_message() {
         let fields = [("path", string("a b")), ("took", seconds(20_000))];
         assert_eq!(
             json_line("info", "1.5", ("", "x.go:1"), "saved", &fields),

@@ -1,4 +1,4 @@
-//! The filters that jaq lacks, and ours in place of those that ask the machine or know no bound.
+//! Native filters that jaq lacks, and replacements for those that access the host or are unbounded.
 
 use std::cell::{Cell, RefCell};
 use std::cmp::Ordering;
@@ -13,7 +13,7 @@ use jaq_json::{Num, Rc, Val};
 use crate::steps::STEP;
 use crate::{OUT_BYTES_MAX, STEPS_MAX, read};
 
-/// What a running program can reach.
+/// The data available to a running program.
 pub(crate) struct Jq;
 
 impl DataT for Jq {
@@ -33,7 +33,7 @@ impl<'a> HasLut<'a, Jq> for Data<'a> {
     }
 }
 
-/// Why a program was ended.
+/// The limit that a program exceeded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Spent {
     Steps,
@@ -48,13 +48,13 @@ pub(crate) struct Run {
     pub(crate) err: RefCell<String>,
     pub(crate) now_s: f64,
     pub(crate) env: Val,
-    /// `$ENV`, `$ARGS` and what the command line has named.
+    /// `$ENV`, `$ARGS` and the named arguments.
     pub(crate) vars: Vec<Val>,
-    /// What `input` reads.
+    /// The remaining values for `input`.
     pub(crate) inputs: RefCell<VecDeque<Result<Val, String>>>,
 }
 
-/// Most bytes of the stack that a program may take: of 2 MB for a native thread, of 1 MB in the module.
+/// The stack budget of a program. A native thread has 2 MB of stack, the WebAssembly module 1 MB.
 const STACK_BYTES_MAX: usize = if cfg!(target_arch = "wasm32") { 512 << 10 } else { 1200 << 10 };
 
 impl Run {
@@ -85,7 +85,7 @@ impl Run {
         Err(Exn::halt(5))
     }
 
-    /// What goes to standard error, up to a bound.
+    /// Appends to standard error, up to the output limit.
     pub(crate) fn say(&self, text: &str) {
         let mut err = self.err.borrow_mut();
         if err.len() + text.len() <= OUT_BYTES_MAX {
@@ -94,7 +94,7 @@ impl Run {
     }
 }
 
-/// What a value costs beside its step: a filter may copy the whole of it.
+/// Extra steps charged for a value's size, since a filter may copy all of it.
 fn weight(value: &Val) -> u32 {
     let size = match value {
         Val::Arr(items) => items.len() >> 6,
@@ -107,15 +107,15 @@ fn weight(value: &Val) -> u32 {
     u32::try_from(size).unwrap_or(u32::MAX)
 }
 
-/// About where the stack is. It decides nothing but when a program that nests without end is over.
+/// The approximate stack pointer. Used only to stop unbounded recursion.
 #[inline(never)]
 fn stack() -> usize {
     let here = 0u8;
     std::ptr::from_ref(std::hint::black_box(&here)).addr()
 }
 
-/// Filters of jaq's that are not taken: they read a clock, the environment, the zone of the machine or
-/// a log, or have no bound.
+/// jaq's filters that are replaced because they use the host's clock, environment, time zone or
+/// log, or are unbounded.
 const REPLACED: [&str; 10] = [
     "input",
     "inputs",
@@ -129,7 +129,7 @@ const REPLACED: [&str; 10] = [
     "fromjson",
 ];
 
-/// Every filter that has no definition.
+/// All native filters.
 pub(crate) fn funs() -> impl Iterator<Item = Fun<Jq>> {
     let theirs = jaq_core::funs().chain(jaq_std::funs()).chain(jaq_json::funs());
     let ours: [(&'static str, usize, RunPtr<Jq>); 8] = [

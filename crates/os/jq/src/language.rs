@@ -1,4 +1,4 @@
-//! A program from its text to its answer.
+//! Compiles and runs a jq program.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
@@ -14,8 +14,8 @@ use crate::print::print;
 use crate::steps::Steps;
 use crate::{Answer, OUT_BYTES_MAX, Options, PROGRAM_BYTES_MAX, Request, read};
 
-/// What jaq lacks, in jq's own language. Times are told in UTC: the lab's machines have no other zone.
-/// jaq deletes faster, at the price of the order of what stays.
+/// Definitions that jaq lacks, written in jq. Times are in UTC, the only zone on the lab's
+/// machines. Deletion is redefined because jaq's is faster but reorders the remaining keys.
 const MORE_DEFS: &str = r#"
 def __escape(f; t): split(f) | join(t);
 def @tsv: [.[] | if type == "string"
@@ -43,14 +43,14 @@ def strflocaltime($format): strftime($format);
 const MAIN: &str = "__main__";
 const ENV: &str = "$ENV";
 const ARGS: &str = "$ARGS";
-/// Most brackets in each other: the lexer recurses over them.
+/// Maximum bracket nesting, because the lexer is recursive.
 const DEPTH_MAX: usize = 200;
-/// Most tokens of a program: parser and compiler recurse over what they make.
+/// Maximum number of tokens, because the parser and compiler recurse over the syntax tree.
 const TOKENS_MAX: usize = 1_000;
 
 /// Runs a program over its input.
 pub fn run(request: &Request) -> Answer {
-    // What jaq has no error for, such as a text longer than an address; in the module it is a trap.
+    // jaq panics on some inputs, such as a string too long to allocate. In WebAssembly this traps.
     let caught = catch_unwind(AssertUnwindSafe(|| answer(request)));
     caught.unwrap_or_else(|_| Answer {
         err: "jq: error: the program asks for more than there can be\n".into(),
@@ -148,7 +148,7 @@ fn compile(program: &str, names: &[String]) -> Result<Filter<Jq>, String> {
     })
 }
 
-/// How deep brackets stand in each other; those in texts count too.
+/// The maximum bracket depth, counting brackets in strings too.
 fn depth(program: &str) -> usize {
     let (mut open, mut deepest) = (0usize, 0);
     for byte in program.bytes() {
@@ -195,7 +195,7 @@ struct Done {
     out: Vec<u8>,
     /// Whether the last value counts as true.
     last: Option<bool>,
-    /// What it ends with when that is not the last value's affair.
+    /// An exit status that overrides the one derived from the last value.
     status: Option<i32>,
 }
 
@@ -241,7 +241,7 @@ impl Done {
         }
     }
 
-    /// Runs the filter over one value and prints what comes of it.
+    /// Runs the filter on one value and prints the results.
     fn run_one(
         &mut self,
         filter: &Filter<Jq>,
@@ -271,13 +271,13 @@ impl Done {
 
 /// Why a run over one value ended early.
 enum End {
-    /// An error there, told after its place; others follow.
+    /// An error, reported with the input position. Later inputs are still processed.
     At(i32, String),
-    /// All of it, with this status.
+    /// Stop the whole run with this status.
     Halt(i32),
 }
 
-/// The status of `halt`, or of an end that no program asks for, which is told.
+/// The exit status after a halt. If a limit caused it, reports that and returns 5.
 fn halted(run: &Run, status: i32) -> i32 {
     match run.spent.get() {
         None => return status & 0xff,
@@ -287,7 +287,7 @@ fn halted(run: &Run, status: i32) -> i32 {
     5
 }
 
-/// An error as jq tells it: a value that a program threw, or a text.
+/// Formats an error as jq does, for both strings and other values.
 fn words(error: &Val) -> String {
     match error {
         Val::TStr(text) => format!(": {}", jq_words(&String::from_utf8_lossy(text))),
@@ -295,7 +295,7 @@ fn words(error: &Val) -> String {
     }
 }
 
-/// jaq's commonest errors in jq's words.
+/// Translates jaq's most common errors to jq's messages.
 fn jq_words(text: &str) -> String {
     let kind = |value: &str| match value.chars().next() {
         Some('{') => "object",

@@ -1,16 +1,14 @@
 //! The jq language, as one function from a [`Request`] to an [`Answer`].
 //!
-//! [`run`] is the jaq crates behind the options of jq 1.6, its layout and its commonest errors. It is a
-//! function of the request alone: the clock, the environment and the time zone of the machine, which
-//! jaq would ask for, are part of the request or left out, so that a run is the same natively and in
-//! the page. What a program may take is bounded: steps, depth, and bytes of output.
+//! [`run`] wraps the jaq crates with the options, output layout and most common errors of jq 1.6.
+//! It is a pure function: the clock, environment and time zone are part of the request or left out,
+//! so results are the same natively and in the browser. Steps, depth and output size are limited.
 //!
-//! Numbers are doubles, as in jq 1.6; whole numbers beyond 2^53 are rounded on the way in, as there.
-//! Left out: modules, colours, streams, and jq's own words for most errors in a
-//! program.
+//! As in jq 1.6, numbers are doubles, and integers beyond 2^53 are rounded on input. Left out:
+//! modules, colours, streams, and jq's exact messages for most program errors.
 //!
-//! Only with the feature `language` is there more than these types: the page's shell has them without
-//! the language, which is a module of its own there.
+//! Without the feature `language`, the crate has only these types. The browser's shell uses it that
+//! way and loads the interpreter as a separate module.
 
 #[cfg(feature = "language")]
 mod funs;
@@ -40,16 +38,16 @@ pub const STEPS_MAX: u32 = 2_000_000;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Request {
     pub program: String,
-    /// What is read: values one after the other.
+    /// The input, a sequence of values.
     pub input: Vec<u8>,
     pub options: Options,
-    /// `--arg` and its kind: names without `$`, and JSON.
+    /// `--arg` and the related options: names without `$`, and JSON values.
     pub named: Vec<(String, String)>,
     /// `--args` and `--jsonargs`: JSON.
     pub positional: Vec<String>,
-    /// What `env` and `$ENV` show.
+    /// The variables for `env` and `$ENV`.
     pub env: Vec<(String, String)>,
-    /// What `now` shows: microseconds since 1970.
+    /// The time for `now`, in microseconds since 1970.
     pub now_us: u64,
 }
 
@@ -64,11 +62,11 @@ pub struct Options {
     pub compact: bool,
     /// `-S`: keys in order.
     pub sort_keys: bool,
-    /// `-a`: what is no ASCII is escaped.
+    /// `-a`: escape non-ASCII characters.
     pub ascii: bool,
-    /// `--tab`: a tab a level.
+    /// `--tab`: indent with tabs.
     pub tab: bool,
-    /// `--indent`: so many blanks a level; two without it.
+    /// `--indent`: spaces per level. The default is two.
     pub indent: Option<u8>,
     /// `-R`: lines are strings.
     pub raw_input: bool,
@@ -80,7 +78,7 @@ pub struct Options {
     pub exit_status: bool,
 }
 
-/// How it ended.
+/// The result of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Answer {
     /// Standard output.

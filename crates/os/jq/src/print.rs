@@ -1,4 +1,4 @@
-//! Values on their way out, in jq's layout.
+//! Prints values in jq's layout.
 
 use std::rc::Rc;
 
@@ -58,7 +58,7 @@ fn escaped(text: &str) -> String {
     out
 }
 
-/// Compact JSON in jq's layout, with so much a level.
+/// Pretty-prints compact JSON as jq does, indenting each level by `unit`.
 fn indent(compact: &str, unit: &str) -> String {
     let (mut out, mut level, mut quoted, mut escaped) = (String::new(), 0usize, false, false);
     let mut chars = compact.chars().peekable();

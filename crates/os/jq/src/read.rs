@@ -1,4 +1,4 @@
-//! JSON on its way in.
+//! Parses JSON input.
 
 use jaq_json::{Val, read};
 
@@ -13,7 +13,7 @@ pub(crate) fn values(bytes: &[u8]) -> Vec<Result<Val, String>> {
     for value in read::parse_many(&text.as_bytes()[..whole]) {
         let bad = value.is_err();
         values.push(value.map_err(|error| error.to_string()));
-        // The reader would say the same of the same place for ever.
+        // The parser would repeat the same error for ever.
         if bad {
             break;
         }

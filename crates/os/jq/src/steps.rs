@@ -1,8 +1,9 @@
-//! Programs that count their steps: what keeps an endless one from being the end of the page.
+//! Instruments programs to count their steps, so that an endless one cannot freeze the page.
 //!
-//! jaq has no such bound. So before a program is compiled, calls of [`STEP`] are put wherever work can
+//! jaq has no such limit. Before compilation, calls to [`STEP`] are inserted wherever work can
 //! multiply: before the body of each definition, after each value that passes a pipe, and after
-//! operators that combine all results of one side with all of the other. Tail calls stay tail calls.
+//! operators that combine all results of one side with all of the other. Tail calls stay tail
+//! calls.
 
 use std::collections::BTreeSet;
 
@@ -94,7 +95,7 @@ impl Steps {
             BinaryOp::Math(_) | BinaryOp::Cmp(_) | BinaryOp::Or | BinaryOp::And => {
                 after(join(left, op, right))
             }
-            // What is changed is counted, not what comes of it.
+            // Count the paths being updated, not the results.
             BinaryOp::Assign | BinaryOp::Update | BinaryOp::UpdateMath(_) | BinaryOp::UpdateAlt => {
                 join(after(left), op, right)
             }

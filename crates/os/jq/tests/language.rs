@@ -1,4 +1,4 @@
-//! What programs answer, and how those end that would not.
+//! Tests of jq programs' output and of the limits that stop runaway programs.
 
 #![cfg(feature = "language")]
 
@@ -98,7 +98,7 @@ fn programs_answer_as_jq_does() {
 }
 
 #[test]
-fn the_machine_is_what_the_request_says() {
+fn time_and_environment_come_from_the_request() {
     for (program, expected) in [
         ("now", "1700000000.5\n"),
         ("now | todate", "\"2023-11-14T22:13:20Z\"\n"),
@@ -116,7 +116,7 @@ fn the_machine_is_what_the_request_says() {
 }
 
 #[test]
-fn errors_are_told_in_jqs_words() {
+fn error_messages_match_jq() {
     for (options, program, input, expected) in [
         ("", ".a", "5\n", "jq: error (at <stdin>:1): Cannot index number with string \"a\"\n? 5"),
         ("", ".a[", "", "jq: error: syntax error in program\n? 3"),
@@ -155,7 +155,7 @@ fn errors_are_told_in_jqs_words() {
 
 /// Programs that jaq alone would run for ever, or until the stack or the memory is gone.
 #[test]
-fn a_program_without_an_end_is_ended() {
+fn runaway_programs_are_stopped() {
     let steps = "jq: error: the program takes too many steps\n? 5";
     let deep = "jq: error: the program nests too deeply\n? 5";
     for (program, expected) in [
@@ -194,7 +194,7 @@ fn a_program_without_an_end_is_ended() {
 }
 
 #[test]
-fn deep_programs_and_deep_texts_are_refused_or_read() {
+fn nesting_limits_apply_to_programs_and_input() {
     let nested = |depth| format!("{}{}", "[".repeat(depth), "]".repeat(depth));
     assert_eq!(told("c", "[..] | length", &nested(256)), "256\n");
     let deep = "jq: error (at <stdin>:0): Exceeds depth limit for parsing\n? 2";

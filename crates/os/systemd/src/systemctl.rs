@@ -1,4 +1,4 @@
-//! `systemctl`: its verbs over the services of this machine.
+//! `systemctl`: manages this machine's services.
 
 use std::rc::Rc;
 
@@ -31,7 +31,7 @@ pub(crate) static SYSTEMCTL: Options = Options::new(&[
     value('P', ""),
     flag(VALUE, "value").long_only(),
     value('s', "signal"),
-    // All is shown in full, there is no pager, and one manager.
+    // Output is never truncated, there is no pager, and there is only one manager.
     flag('l', "full").idle(),
     flag('\u{7}', "no-pager").long_only().idle(),
     flag('\u{8}', "system").long_only().idle(),
@@ -48,13 +48,13 @@ pub(crate) static SYSTEMCTL: Options = Options::new(&[
 )
 .refusing(refusal);
 
-/// Neither says where there is help.
+/// Unlike coreutils, `systemctl` and `journalctl` print no `--help` hint.
 pub(crate) fn refusal(name: &str, refused: &Refused) -> String {
     let text = posix::usual_refusal(name, refused);
     text.split_inclusive('\n').next().unwrap_or_default().into()
 }
 
-/// Verbs of the real one that this one has not.
+/// Verbs of the real `systemctl` that are not supported.
 const ABSENT: &str = "list-automounts list-sockets list-timers help list-dependencies isolate clean freeze thaw \
      set-property bind mount-image service-log-level service-log-target preset preset-all mask unmask link revert \
      add-wants add-requires get-default set-default list-machines list-jobs cancel show-environment \
@@ -82,26 +82,26 @@ Possible reasons for having this kind of units are:
   instance name specified.
 ";
 
-/// Where links to enabled units lie.
+/// The directory that holds the links to enabled units.
 const LINKS: &str = "/etc/systemd/system";
 
 fn link_path(target: &str, unit: &str) -> String {
     format!("{LINKS}/{target}.wants/{unit}")
 }
 
-/// It is enabled.
+/// Whether the unit is enabled.
 pub(crate) fn wants_links(kernel: &dyn Kernel, unit: &str, service: &Service) -> bool {
     let is_there =
         |target: &String| kernel.files().link(link_path(target, unit).as_bytes()).is_some();
     service.wanted_by.iter().any(is_there)
 }
 
-/// One call.
+/// One invocation of `systemctl`.
 struct Call {
     process: Process,
     options: Given,
     manager: Rc<Manager>,
-    /// systemd itself is root.
+    /// The machine as root, since systemd runs as root.
     kernel: Rc<dyn Kernel>,
 }
 
@@ -192,7 +192,7 @@ pub(crate) async fn systemctl(process: Process) -> ToolResult {
     }
 }
 
-/// A name without a kind is a service's.
+/// Appends `.service` to a name that has no unit type.
 fn unit_name(name: &str) -> String {
     let name = name.rsplit('/').next().unwrap_or(name);
     let kinds = ["service", "target", "socket", "timer", "mount", "slice", "path", "scope"];
@@ -200,7 +200,7 @@ fn unit_name(name: &str) -> String {
     if has_kind { name.into() } else { format!("{name}.service") }
 }
 
-/// `etc*`
+/// Matches a unit name against a pattern such as `etc*`.
 fn fits(pattern: &str, name: &str) -> bool {
     posix::pattern::matches(pattern, name)
 }
@@ -211,7 +211,7 @@ impl Call {
         Ok(status)
     }
 
-    /// The unit runs by files that somebody has changed since.
+    /// Warns if the unit's files have changed since it was loaded.
     async fn warn(&self, unit: &str) -> Result<(), Exit> {
         let known = self.manager.units().into_iter().find(|known| known.name == unit);
         match known.is_some_and(|known| self.manager.is_stale(&*self.kernel, &known)) {
@@ -433,7 +433,7 @@ impl Call {
         Ok(0)
     }
 
-    /// With `--full` the whole file, else what is dropped in.
+    /// Edits the unit file with `--full`, otherwise its `override.conf` drop-in.
     async fn edit(&self, units: &[String]) -> ToolResult {
         if !self.process.kernel.is_terminal() {
             return self.fail(1, "Cannot edit units if not on a tty.").await;
@@ -613,7 +613,7 @@ impl Call {
     }
 }
 
-/// What `show` tells of a unit.
+/// The properties that `systemctl show` prints.
 fn properties(kernel: &dyn Kernel, name: &str, unit: Option<&Unit>) -> Vec<(&'static str, String)> {
     let Some(unit) = unit else {
         let state = [("LoadState", "not-found"), ("ActiveState", "inactive"), ("SubState", "dead")];

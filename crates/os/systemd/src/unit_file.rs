@@ -1,6 +1,7 @@
-//! Unit files: sections, settings, comments, lines that go on; and what is wrong with them, in systemd's words.
+//! The unit file parser: sections, settings, comments and continuation lines, with systemd's error
+//! messages.
 
-/// A setting as it stands: its section, its key, its value, and the line where it begins, from 1.
+/// A setting with its section and the line where it starts, from 1.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Setting {
     pub(crate) section: String,
@@ -11,7 +12,7 @@ pub(crate) struct Setting {
 
 const SECTIONS: [&str; 3] = ["Unit", "Service", "Install"];
 
-/// Reads a file. What cannot be read is told with its line and passed over.
+/// Parses a file. Invalid lines are skipped and returned as warnings with their line numbers.
 pub(crate) fn read(text: &str) -> (Vec<Setting>, Vec<(usize, String)>) {
     let (mut settings, mut problems) = (Vec::new(), Vec::new());
     let mut section = String::new();
@@ -22,7 +23,7 @@ pub(crate) fn read(text: &str) -> (Vec<Setting>, Vec<(usize, String)>) {
         if whole.is_empty() || whole.starts_with(['#', ';']) {
             continue;
         }
-        // A comment within is no end of a line that goes on.
+        // A comment does not end a continued line.
         while let Some(begun) = whole.strip_suffix('\\') {
             let next = lines.by_ref().find(|(_, next)| !next.trim().starts_with(['#', ';']));
             whole = format!("{begun} {}", next.map_or("", |(_, next)| next.trim()));
@@ -79,7 +80,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_read_is_told_with_its_line() {
+    fn invalid_lines_are_reported_with_their_line_number() {
         let text = "Type=x\n[Service]\nnonsense\n[Unit\nA=b\n[X-Own]\nB=c\n[Instal]\nWantedBy=d\n";
         let (settings, problems) = read(text);
         assert_eq!(settings.len(), 1);

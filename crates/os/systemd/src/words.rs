@@ -1,4 +1,5 @@
-//! Commands and lists as systemd splits them: quotes, escapes, variables and specifiers. No shell looks at them.
+//! Splits commands and lists as systemd does, without a shell: quotes, escapes, variables and
+//! specifiers.
 
 use std::collections::BTreeMap;
 
@@ -32,7 +33,7 @@ pub(crate) fn split(text: &str) -> Result<Vec<String>, ()> {
     if quote.is_some() { Err(()) } else { Ok(words) }
 }
 
-/// `%n` and its like, for a unit on a machine.
+/// Expands specifiers such as `%n`.
 pub(crate) fn specified(text: &str, unit: &str, host: &str) -> String {
     let name = unit.strip_suffix(".service").unwrap_or(unit);
     let (mut out, mut chars) = (String::new(), text.chars());
@@ -57,8 +58,8 @@ pub(crate) fn specified(text: &str, unit: &str, host: &str) -> String {
     out
 }
 
-/// The words with variables put in: `${NAME}` anywhere, `$NAME` as a word of its own, which may become several.
-/// Those that nobody has set are told.
+/// Expands variables: `${NAME}` anywhere, and `$NAME` only as a whole word, which is then split.
+/// Adds the names of unset variables to `unset`.
 pub(crate) fn expanded(
     words: &[String],
     env: &BTreeMap<String, String>,
@@ -110,7 +111,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn variables_are_put_in_as_systemd_does_it() {
+    fn variables_are_expanded_as_in_systemd() {
         let env =
             [("A", "1 2"), ("B", "3")].map(|(name, value)| (name.into(), value.into())).into();
         let mut unset = Vec::new();

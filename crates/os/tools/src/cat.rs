@@ -1,4 +1,4 @@
-//! `cat`. `less` and `more` are the same: what is printed stands in the console to be scrolled through.
+//! `cat`. `less` and `more` behave like it, since the console has scrollback.
 
 use posix::{Options, Process, ToolResult, flag};
 
@@ -12,11 +12,11 @@ pub(super) const CAT: Options = Options::new(&[
     flag('t', ""),
     flag('T', "show-tabs"),
     flag('v', "show-nonprinting"),
-    // The real one takes it and does nothing.
+    // GNU cat also accepts and ignores it.
     flag('u', "").idle(),
 ]);
 
-/// Options of `less` and `more` say how a page looks.
+/// Most options of `less` and `more` affect only paging and are ignored.
 pub(super) const LESS: Options = Options::new(&[
     flag('N', "LINE-NUMBERS"),
     flag('F', "quit-if-one-screen").idle(),
@@ -77,7 +77,7 @@ pub(super) async fn cat(process: Process) -> ToolResult {
     Ok(status)
 }
 
-/// `^X` and `M-x` for what a terminal would not show.
+/// Shows non-printing bytes as `^X` and `M-x`.
 fn show_byte(byte: u8, out: &mut Vec<u8>) {
     let low = if byte >= 128 {
         out.extend(b"M-");

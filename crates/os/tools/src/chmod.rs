@@ -97,7 +97,7 @@ pub(super) async fn chmod(process: Process) -> ToolResult {
     Ok(status)
 }
 
-/// `755` or `u+x,go-w` over an old mode; None if it is no mode.
+/// Applies a mode such as `755` or `u+x,go-w` to an old one; `None` if it is invalid.
 pub(crate) fn changed(text: &str, old: u32, is_folder: bool) -> Option<u32> {
     if text.bytes().all(|byte| byte.is_ascii_digit()) {
         return u32::from_str_radix(text, 8).ok().filter(|mode| *mode <= 0o7777);
@@ -116,7 +116,7 @@ pub(crate) fn changed(text: &str, old: u32, is_folder: bool) -> Option<u32> {
                 _ => return None,
             };
         }
-        // Without anybody the umask says what is left alone.
+        // Without `u`, `g`, `o` or `a`, the bits in the umask are not affected.
         let (mask, kept) = if who.is_empty() { (0o7777, 0o022) } else { (mask, 0) };
         while let Some(sign) = rest.chars().next() {
             let end = rest[1..].find(['+', '-', '=']).map_or(rest.len(), |end| end + 1);

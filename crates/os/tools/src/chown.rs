@@ -1,4 +1,4 @@
-//! `chown`, and `useradd`, which makes those whom it names. A group is its user's own.
+//! `chown` and `useradd`. Each user has a private group, and there are no other groups.
 
 use posix::{Options, PASSWD, Process, ToolResult, User, account, accounts, flag, value};
 
@@ -82,7 +82,7 @@ pub(super) const USERADD: Options = Options::new(&[
 .without("b --base-dir D --defaults e --expiredate f --inactive g --gid G --groups k --skel K --key l --no-log-init N --no-user-group o --non-unique p --password R --root P --prefix Z --selinux-user")
 .with_status(2);
 
-/// Numbers of services, counted down, and of people, counted up.
+/// IDs of system users count down from the first value, those of regular users up from the second.
 const SYSTEM_LAST: u32 = 999;
 const PEOPLE_FIRST: u32 = 1000;
 /// `nobody`.

@@ -1,4 +1,5 @@
-//! `comm` and `join`: two sorted files side by side. Left out: outer joins and a format of one's own.
+//! `comm` and `join`: compare and join two sorted files. Left out: outer joins and custom output
+//! formats.
 
 use std::cmp::Ordering;
 

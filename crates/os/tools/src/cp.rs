@@ -1,4 +1,4 @@
-//! `cp`. Left out: links, asking, and copies of what was there.
+//! `cp`. Left out: links, interactive prompts and backups.
 
 use posix::{
     ByteString, Exit, FsError, Kind, Options, Process, ToolResult, flag, maybe, path, value,
@@ -19,7 +19,7 @@ pub(super) const CP: Options = Options::new(&[
     flag('T', "no-target-directory"),
     flag('u', "update"),
     flag('v', "verbose"),
-    // A file can always be opened; there are no links and one file system.
+    // Files can always be opened, links are always followed, and there is one file system.
     flag('f', "force").idle(),
     flag('d', "").idle(),
     flag('H', "").idle(),

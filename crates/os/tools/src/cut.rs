@@ -32,7 +32,7 @@ pub(super) const CUT: Options = Options::new(&[
     value('f', "fields"),
     value('c', "characters"),
     value('b', "bytes"),
-    // The real one takes it and does nothing.
+    // GNU cut also accepts and ignores it.
     flag('n', "").idle(),
 ])
 .without("z --zero-terminated");
@@ -53,7 +53,7 @@ pub(super) async fn cut(process: Process) -> ToolResult {
         process.err(text).await?;
         return Ok(1);
     };
-    // An empty one is the byte zero.
+    // An empty delimiter means NUL.
     let delimiter = options.value('d').map(|text| if text.is_empty() { "\0".into() } else { text });
     let delimiter = delimiter.unwrap_or("\t".into());
     if posix::uncarry(&delimiter).len() > 1 {
@@ -63,7 +63,7 @@ pub(super) async fn cut(process: Process) -> ToolResult {
         return Ok(1);
     }
     let chosen = |number: usize| selected(&ranges, number) != options.has(COMPLEMENT);
-    // Whether a part begins there: next to each other, two ranges are two parts.
+    // Whether an output part starts at this position. Adjacent ranges are separate parts.
     let begins = |number: usize| {
         let goes_on = |(from, to): &(usize, usize)| *from < number && number <= *to;
         let is_first = ranges.iter().any(|(from, _)| *from == number);

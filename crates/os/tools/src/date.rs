@@ -86,7 +86,7 @@ pub(super) async fn date(process: Process) -> ToolResult {
     Ok(status)
 }
 
-/// Sets the machine's clock, which is root's alone to do.
+/// Sets the machine's clock. Requires root.
 async fn set(process: &Process, wall_us: i64) -> ToolResult {
     if process.user != User::ROOT {
         return process.fail(1, "cannot set date: Operation not permitted").await;

@@ -48,7 +48,7 @@ fn wish(words: &[String]) -> Result<Wish, String> {
             }
             "status" => return Err(format!("invalid status level: ‘{value}’")),
             "conv" => {
-                // What is written is on the disk at once.
+                // Writes are immediate, so `fsync` and `fdatasync` have no effect.
                 let known = ["notrunc", "ucase", "lcase", "sync", "fsync", "fdatasync", "noerror"];
                 for part in value.split(',') {
                     if !known.contains(&part) {

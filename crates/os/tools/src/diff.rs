@@ -1,11 +1,14 @@
-//! `diff [-u|-q|-s|-b] A B`: by the longest common subsequence of lines. Left out: side by side, and two files that differ in more than some thousand lines (they are shown as one change).
+//! `diff [-u|-q|-s|-b] A B`, using the longest common subsequence of lines.
+//!
+//! Side-by-side output is left out. A difference that spans more than a few thousand lines is shown
+//! as one change.
 
 use posix::{
     ByteString, Given, NOT_FOUND, Options, Process, Refused, ToolResult, flag, format_date, maybe,
     path, usual_refusal, value,
 };
 
-/// Cells of the table behind the comparison.
+/// Maximum number of cells in the comparison table.
 const CELLS_MAX: usize = 4_000_000;
 /// Lines around a change.
 const CONTEXT: usize = 3;
@@ -29,7 +32,7 @@ pub(super) const DIFF: Options = Options::new(&[
     flag('N', "new-file"),
     flag('a', "text"),
     value('L', "label"),
-    // The shortest difference is always looked for, and there are no colours.
+    // The diff is always minimal, and there are no colours.
     flag('d', "minimal").idle(),
     flag('n', "normal").long_only().idle(),
     maybe('c', "color").long_only().idle(),
@@ -72,7 +75,7 @@ pub(super) async fn diff(process: Process) -> ToolResult {
     match (is_folder(first), is_folder(second)) {
         (false, false) => files(&process, &options, first, second, "").await,
         (true, true) => folders(&process, &options, first, second).await,
-        // A file is compared with its namesake.
+        // Compare the file with the one of the same name in the directory.
         (true, false) => {
             let first = path::join(first, path::file_name(second));
             files(&process, &options, &first, second, "").await
@@ -84,7 +87,7 @@ pub(super) async fn diff(process: Process) -> ToolResult {
     }
 }
 
-/// Two directories, name by name; `-r` goes into those below.
+/// Compares two directories by file name. `-r` descends into subdirectories.
 async fn folders(
     process: &Process,
     options: &Given,
@@ -140,7 +143,7 @@ async fn folders(
     Ok(status)
 }
 
-/// Two files. The heading comes before a difference that is shown.
+/// Compares two files. Prints `heading` before any differences.
 async fn files(
     process: &Process,
     options: &Given,
@@ -214,7 +217,7 @@ fn lines(text: &str) -> Vec<&str> {
     text.split_inclusive('\n').collect()
 }
 
-/// What changed, in order.
+/// The changes from `a` to `b`, in order.
 fn changes<T: PartialEq>(a: &[T], b: &[T]) -> Vec<Change> {
     let head = a.iter().zip(b).take_while(|(a, b)| a == b).count();
     let tail =

@@ -17,7 +17,7 @@ pub(super) const DU: Options = Options::new(&[
     flag('h', "human-readable"),
     flag('m', ""),
     flag('s', "summarize"),
-    // It counts in those anyway; there are no links and one file system.
+    // KiB is the default unit, link options have no effect, and there is one file system.
     flag('k', "").idle(),
     flag('D', "dereference-args").idle(),
     flag('H', "").idle(),

@@ -1,5 +1,7 @@
-//! `vi`, `vim` and `nano`: the console's plain editor. It opens one file, waits until it is closed and
-//! writes what was saved. Left out: everything that makes them different.
+//! `vi`, `vim` and `nano`, which all open the console's plain editor.
+//!
+//! The command opens one file, waits for the editor to close and writes the saved text. It has none
+//! of the real editors' features.
 
 use posix::{ByteString, IS_DIRECTORY, Kind, NOT_FOUND, Process, ToolResult, path};
 

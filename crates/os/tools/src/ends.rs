@@ -1,4 +1,4 @@
-//! What `head` and `tail` have in common: counts, and headings of several files.
+//! Code shared by `head` and `tail`: counts and file name headers.
 
 use posix::{ByteString, Exit, Given, Process, ToolResult, byte_count};
 

@@ -1,7 +1,7 @@
-//! `etcdctl`: the adapter between a process of the host and the crate of that name.
+//! Runs crate `etcdctl` as a process of the machine.
 //!
-//! etcdctl prints without waiting; what it prints is queued and written to its descriptors beside
-//! it, so that a full pipe slows only the writing. A broken pipe ends it as SIGPIPE would.
+//! etcdctl prints without blocking. Its output is queued and written concurrently, so a full pipe
+//! delays only the writing. A broken pipe ends the process as SIGPIPE would.
 
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
@@ -24,7 +24,7 @@ struct Adapter {
     files: GoFiles,
     stdin: RefCell<Option<Reader>>,
     printed: RefCell<VecDeque<(bool, Vec<u8>)>>,
-    /// Something is on its way to a descriptor.
+    /// A write is in progress.
     writing: Cell<bool>,
 }
 
@@ -43,7 +43,7 @@ fn adapter(process: Process) -> (Adapter, Vec<String>) {
     (Adapter::new(process, Some(stdin)), args)
 }
 
-/// Runs what talks to the adapter, and beside it writes what it prints.
+/// Runs the program and concurrently writes its queued output.
 async fn drive(adapter: &Adapter, running: impl Future<Output = i32>) -> ToolResult {
     let mut running = pin!(running);
     let mut writing: Option<LocalFuture<'_, Result<(), Exit>>> = None;
@@ -90,13 +90,13 @@ impl Adapter {
         })
     }
 
-    /// An address whose name this machine knows, in numbers.
+    /// Resolves the host in an address, if this machine knows the name.
     fn numbered(&self, address: &str) -> String {
         let number = |(name, port): (&str, &str)| Some(format!("{}:{port}", self.resolve(name)?));
         address.rsplit_once(':').and_then(number).unwrap_or_else(|| address.into())
     }
 
-    /// Until all that was printed has reached its descriptor.
+    /// Waits until all queued output has been written.
     async fn flushed(&self) {
         std::future::poll_fn(|_| {
             let quiet = self.printed.borrow().is_empty() && !self.writing.get();
@@ -106,7 +106,7 @@ impl Adapter {
     }
 }
 
-/// Standard input while a line is read from it; it goes back also if the reading is given up.
+/// Borrows standard input for one read and returns it on drop, even if the read is cancelled.
 struct Borrowed<'a> {
     cell: &'a RefCell<Option<Reader>>,
     reader: Option<Reader>,
@@ -126,7 +126,7 @@ fn call_error(result: CallResult) -> Result<Bytes, CallError> {
     }
 }
 
-/// A stream of the machine as etcdctl has it.
+/// Adapts a machine's stream to etcdctl's interface.
 struct Wire(Box<dyn posix::Stream>);
 
 impl Stream for Wire {
@@ -234,8 +234,8 @@ impl System for Adapter {
         })
     }
 
-    /// The program is a process of its own: it lives on if etcdctl is killed, and Ctrl-C reaches it
-    /// as one of the foreground group.
+    /// The program is a separate process in the foreground group: it survives if etcdctl is killed,
+    /// but receives Ctrl-C.
     fn run<'a>(
         &'a self,
         argv: &'a [String],
@@ -298,7 +298,7 @@ mod tests {
 
     type Program = for<'a> fn(&'a Adapter) -> LocalFuture<'a, i32>;
 
-    /// Starts a program of the test's own as a process of a fresh machine.
+    /// Starts a test program as a process on a new machine.
     fn start(program: Program) -> (Machine, Rc<Proc>, Rc<Cell<Option<End>>>) {
         let profile = Profile::V3_5;
         let (tools, absent, ended) =
@@ -332,7 +332,7 @@ mod tests {
         (machine, proc, end)
     }
 
-    /// Lets time pass and gives what was printed until then.
+    /// Advances time and returns the output so far.
     fn run_until(machine: &Machine, until_us: u64) -> String {
         let mut text = String::new();
         loop {
@@ -349,7 +349,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_printed_comes_before_the_output_of_a_program() {
+    fn queued_output_is_flushed_before_a_child_runs() {
         let (machine, _, end) = start(|system| {
             Box::pin(async move {
                 system.print(false, b"first\n");

@@ -1,4 +1,4 @@
-//! `expr`: an expression whose parts are words. It has no options.
+//! `expr`: evaluates its arguments as an expression. It has no options.
 
 use posix::regex::{Dialect, compile};
 use posix::{Options, Process, ToolResult};
@@ -128,7 +128,7 @@ impl Reader {
     }
 }
 
-/// What a group has found, or how long the match is.
+/// The first capture group, or the length of the match if the pattern has no group.
 fn matching(text: &str, expression: &str) -> Value {
     let regex =
         compile(&format!("^{}", expression.trim_start_matches('^')), Dialect::Basic, false)?;

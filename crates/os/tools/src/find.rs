@@ -6,7 +6,7 @@ use posix::{End, Exit, Files, Kind, Node, Process, ToolResult, format_date, patt
 use crate::start::checked;
 use crate::when;
 
-/// Words that the real one knows and this one has not.
+/// Options and tests of GNU find that are not supported.
 pub(super) const ABSENT: &[&str] = &[
     "-amin",
     "-anewer",
@@ -63,9 +63,9 @@ enum Test {
     Regex(regex_lite::Regex),
     Kinds(String),
     Empty,
-    /// A size in units of so many bytes.
+    /// A size, with its unit in bytes.
     Size(Bound, u64),
-    /// Age in units of so many seconds.
+    /// An age, with its unit in seconds.
     Age(Bound, u64),
     Newer(u64),
     Mode(u32, char),
@@ -109,7 +109,7 @@ enum Expr {
     Not(Box<Expr>),
     And(Vec<Expr>),
     Or(Vec<Expr>),
-    /// Each is done; the last one counts.
+    /// Evaluates all, and returns the result of the last.
     Comma(Vec<Expr>),
 }
 
@@ -117,12 +117,12 @@ enum Expr {
 struct Wish {
     depth_min: usize,
     depth_max: Option<usize>,
-    /// What is inside a directory comes before it.
+    /// Visit a directory's contents before the directory itself.
     inside_first: bool,
     acts: bool,
 }
 
-/// Where the reader of the expression is.
+/// The expression parser's state.
 struct Reader<'a> {
     words: &'a [String],
     at: usize,
@@ -220,7 +220,7 @@ impl Reader<'_> {
                 self.wish.inside_first = true;
                 Test::Truth(true)
             }
-            // There is one file system, and links there are none; warnings are the same without a word.
+            // There is only one file system, and no warnings or races to suppress.
             "-mount"
             | "-xdev"
             | "-warn"
@@ -330,21 +330,21 @@ impl Reader<'_> {
     }
 }
 
-/// What a search has come to.
+/// The state of a search.
 struct Search<'a> {
     process: &'a Process,
     now_us: u64,
     status: i32,
-    /// Paths for commands that get all at once, by their place.
+    /// The paths collected for each `-exec ... +` command.
     all: Vec<(Vec<String>, Vec<String>)>,
     quits: bool,
-    /// What is below the present path is not looked at.
+    /// Do not descend into the current path.
     prunes: bool,
 }
 
 pub(super) async fn find(process: Process) -> ToolResult {
     let words = process.texts();
-    // Links are followed or not: there are none.
+    // The options for following links are ignored.
     let words = words.iter().skip_while(|word| ["-H", "-L", "-P"].contains(&word.as_str()));
     let words: Vec<String> = words.cloned().collect();
     let is_path =
@@ -542,7 +542,7 @@ fn letter(node: &Node) -> char {
     }
 }
 
-/// `-printf`. What it does not know stays as it is.
+/// `-printf`. Unknown directives are printed unchanged.
 fn printed(files: &dyn Files, format: &str, shown: &str, name: &str, node: &Node) -> Vec<u8> {
     let (mut out, mut chars) = (String::new(), format.chars());
     while let Some(c) = chars.next() {
@@ -579,7 +579,7 @@ fn printed(files: &dyn Files, format: &str, shown: &str, name: &str, node: &Node
     posix::escape::unescape(&out, posix::escape::Style::Format).bytes
 }
 
-/// Runs a command; true if it went well.
+/// Runs a command and returns whether it succeeded.
 async fn run(process: &Process, command: Vec<String>) -> Result<bool, Exit> {
     let child = process.child(command);
     if checked(process, &child).await.is_err() {

@@ -1,4 +1,4 @@
-//! `fold` and `expand`: lines no wider than so much, and blanks for tabs.
+//! `fold` wraps long lines; `expand` converts tabs to spaces.
 
 use posix::{Options, Process, ToolResult, flag, value};
 

@@ -69,7 +69,7 @@ impl Files for GoFiles {
         }
         let made = files.make_dirs(&full, self.user);
         made.map_err(|error| told("mkdir", path, error))?;
-        // What etcd's programs make is nobody else's business.
+        // etcd's programs create directories with access for the owner only.
         let closed = new.into_iter().try_for_each(|folder| files.set_mode(folder, FOLDER_MODE));
         closed.map_err(|error| told("chmod", path, error))
     }

@@ -1,4 +1,4 @@
-//! `grep`. Left out: offsets, colours, and what only Perl's expressions have.
+//! `grep`. Left out: byte offsets, colours and Perl-only regex features.
 
 use std::cmp::Reverse;
 use std::collections::VecDeque;
@@ -62,7 +62,7 @@ pub(super) const GREP: Options = Options::new(&[
     value(EXCLUDE, "exclude").long_only(),
     value(EXCLUDE_DIR, "exclude-dir").long_only(),
     value(LABEL, "label").long_only(),
-    // There are no colours, and what is found goes out at once.
+    // There are no colours, and output is never buffered.
     maybe(COLOR, "color").long_only().idle(),
     maybe(COLOR, "colour").long_only().idle(),
     flag(AT_ONCE, "line-buffered").long_only().idle(),
@@ -157,7 +157,7 @@ struct Search<'a> {
     process: &'a Process,
     options: Given,
     regexes: Vec<regex_lite::Regex>,
-    /// Matching lines after which a file is left.
+    /// `-m`: stop reading a file after this many matching lines.
     most: u64,
     /// Lines shown around a match.
     before: usize,
@@ -221,7 +221,8 @@ impl Search<'_> {
         Ok(if trouble { 2 } else { i32::from(!any) })
     }
 
-    /// Files below a directory, named as the operand names it; without one below the present one.
+    /// The files below a directory, prefixed with the operand. The default is the working
+    /// directory.
     fn below(&self, name: Option<&ByteString>) -> Vec<ByteString> {
         let directory = self.process.path(name.map_or(b".".as_slice(), |name| name));
         let included = |path: &[u8]| {
@@ -245,7 +246,7 @@ impl Search<'_> {
         files.filter(|(path, _)| included(path)).map(|(path, _)| shown(path)).collect()
     }
 
-    /// Searches one file, shows what is wanted of it, and counts the lines that match.
+    /// Searches one file, prints the requested output, and returns the number of matching lines.
     async fn file(
         &self,
         name: &str,
@@ -340,7 +341,7 @@ fn matches(options: &Given, regexes: &[regex_lite::Regex], text: &str) -> Vec<(u
         .filter(|(start, end)| !options.has('x') || (*start == 0 && *end == text.len()))
         .filter(|(start, end)| !options.has('w') || is_word(text, *start, *end))
         .collect();
-    // Of several patterns the first match counts, and of those the longest; the next begins behind it.
+    // With several patterns, take the leftmost, longest match and skip those that overlap it.
     found.sort_unstable_by_key(|(start, end)| (*start, Reverse(*end)));
     let mut last = 0;
     found.retain(|(start, end)| {

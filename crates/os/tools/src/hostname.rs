@@ -11,7 +11,7 @@ pub(super) const HOSTNAME: Options = Options::new(&[
 ])
 .without("a --alias A --all-fqdns b --boot d --domain F --file y --yp --nis");
 
-/// A console of blocks has nothing to scroll back to.
+/// `-x` keeps the scrollback, which the console's blocks do not have.
 pub(super) const CLEAR: Options = Options::new(&[flag('x', "").idle()]).without("T V");
 
 pub(super) const WHOAMI: Options = Options::new(&[]);

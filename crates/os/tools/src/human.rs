@@ -1,4 +1,4 @@
-//! Sizes and versions as people read them.
+//! Human-readable sizes and version ordering.
 
 use std::cmp::Ordering;
 

@@ -1,4 +1,4 @@
-//! `install`: copies with modes and owners, or makes folders.
+//! `install`: copies files or creates directories, setting mode and owner.
 
 use posix::{Options, Process, ToolResult, account, flag, path, value};
 

@@ -1,7 +1,7 @@
-//! `jq`: the options of the command line, and whom they are handed to.
+//! The `jq` command line: parses the options and passes them to the interpreter.
 //!
-//! The language is crate `jq`. Natively it is called; in the page it is a module of its own, which the
-//! console's worker fetches at the first use ([`posix::Lab::jq`]).
+//! The interpreter is crate `jq`. Native builds call it directly; in the browser it is a separate
+//! module, which the console's worker fetches on first use ([`posix::Lab::jq`]).
 
 use posix::{
     ByteString, Given, Kernel, Options, Process, Refused, ToolResult, flag, usual_refusal, value,
@@ -25,14 +25,15 @@ pub(super) const JQ: Options = Options::new(&[
     flag('S', "sort-keys"),
     flag(TAB, "tab").long_only(),
     value(INDENT, "indent").long_only(),
-    // These take two words, or what follows: they are taken out before the others are read.
+    // These take two values or the remaining arguments, so they are extracted before option
+    // parsing.
     flag(ARGUMENTS, "arg").long_only(),
     flag(ARGUMENTS, "argjson").long_only(),
     flag(ARGUMENTS, "slurpfile").long_only(),
     flag(ARGUMENTS, "rawfile").long_only(),
     flag(ARGUMENTS, "args").long_only(),
     flag(ARGUMENTS, "jsonargs").long_only(),
-    // There are no colours, and all is printed at once.
+    // There are no colours, and the output is printed all at once.
     flag('M', "monochrome-output").idle(),
     flag('u', "unbuffered").long_only().idle(),
 ])
@@ -46,15 +47,16 @@ pub(super) const JQ: Options = Options::new(&[
     format!("jq: Unknown arguments: {word}\nUse jq --help for help with command-line options\n")
 });
 
-/// What `--arg` and its kind give, which take two words each.
+/// The values of `--arg` and the related options.
 #[derive(Default)]
 struct Arguments {
     named: Vec<(String, String)>,
-    /// The operands behind the program are values: JSON ones, or texts.
+    /// Set if the operands after the program are values: true for JSON, false for strings.
     positional: Option<bool>,
 }
 
-/// Takes them out of the words. The error is a message.
+/// Extracts `--arg` and the related options and returns the remaining arguments. The error is a
+/// message.
 async fn arguments(process: &Process) -> Result<(Vec<ByteString>, Arguments), String> {
     let (mut rest, mut found) = (Vec::new(), Arguments::default());
     let mut words = process.words().iter();
@@ -105,7 +107,7 @@ fn json_text(text: &str) -> String {
     out + "\""
 }
 
-/// Values one after the other, with commas between them.
+/// Inserts commas between consecutive JSON values.
 fn between_values(text: &str) -> String {
     let (mut out, mut depth, mut quoted, mut escaped, mut is_open) =
         (String::new(), 0i32, false, false, false);
@@ -172,7 +174,7 @@ pub(super) async fn jq(process: Process) -> ToolResult {
             false => json_text(&word.text()),
         }));
     }
-    // Nobody has to type an input that no one reads.
+    // Do not wait for input that the program will not read.
     let (input, fine) = match options.has('n') && !program.contains("input") {
         true => (Vec::new(), true),
         false => process.read_files(&options.operands).await?,

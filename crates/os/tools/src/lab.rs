@@ -1,4 +1,4 @@
-//! `lab`: what the buttons of the page do, and `lab profile`, which only this machine can answer.
+//! `lab`: the page's actions as commands. `lab profile` is handled locally.
 
 use posix::{Process, ToolResult};
 use proto::Profile;
@@ -28,8 +28,8 @@ pub(super) async fn lab(process: Process) -> ToolResult {
     }
 }
 
-/// Tells which release this is, or asks for a session of another. A cluster cannot become one of another
-/// release while it runs: whoever sits at the terminal gets a new one; a script is told how to.
+/// Prints the current release or requests a session with another. A running cluster cannot switch,
+/// so a terminal user gets a new session and a script gets instructions.
 async fn profile(process: &Process) -> ToolResult {
     let present = process.kernel.profile();
     let (name, version) = (present.minor_version(), present.version());

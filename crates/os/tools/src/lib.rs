@@ -1,9 +1,9 @@
-//! The programs beside the shell, one a file.
+//! The command-line tools, one per file.
 //!
-//! Each is a function from a [`posix::Process`] to its exit status and knows neither the shell nor
-//! another tool: what it starts, it starts by name. Options stand in a table ([`posix::Options`]) that
-//! names all of the real tool's and says what is obeyed, what has nothing to change here and what is not in
-//! this lab; where a tool reads its words by rules of its own, [`TOOLS`] says why.
+//! Each is a function from a [`posix::Process`] to an exit status. Tools depend on neither the
+//! shell nor each other, and start other programs by name. A table ([`posix::Options`]) lists all
+//! options of the real tool as implemented, ignored or unsupported. Tools that parse their own
+//! arguments have a comment in [`TOOLS`] that explains why.
 
 mod archive;
 mod awk;
@@ -132,24 +132,24 @@ pub const NOT_IN_THIS_LAB: &[&str] = &[
     "yum",
 ];
 
-/// Those that stand on every machine, so that a script that looks for them finds them.
+/// Unsupported programs that every real machine has. A lookup finds them, for scripts that check.
 pub const ON_EVERY_MACHINE: &[&str] =
     &["bzip2", "chgrp", "df", "free", "md5sum", "shuf", "sync", "tty", "tsort", "unexpand", "xz"];
 
 /// A tool of the machine.
 pub struct Tool {
-    /// Under which it can be called.
+    /// The names that invoke it.
     pub names: &'static [&'static str],
     pub program: Program,
     pub words: Words,
 }
 
-/// How a tool reads its words.
+/// How a tool parses its arguments.
 #[derive(Clone, Copy)]
 pub enum Words {
     /// By a table, as most do.
     Options(&'static Options),
-    /// By rules of its own; with what the real one knows and this one has not.
+    /// With a custom parser. Holds the real tool's options that are not supported.
     Own(&'static [&'static str]),
 }
 
@@ -170,7 +170,7 @@ macro_rules! tool {
     };
 }
 
-/// All of them.
+/// All tools.
 pub const TOOLS: &[Tool] = &[
     tool!(["awk", "mawk", "gawk"], awk::awk, awk::AWK),
     tool!(["base64"], base64::base64, base64::BASE64),
@@ -199,7 +199,7 @@ pub const TOOLS: &[Tool] = &[
     tool!(["etcdutl"], etcdctl::etcdutl, own & []),
     tool!(["expand"], fold::expand, fold::EXPAND),
     tool!(["expr"], expr::expr, expr::EXPR),
-    // Its words are a language of tests.
+    // Its arguments are an expression.
     tool!(["find"], find::find, own find::ABSENT),
     tool!(["fold"], fold::fold, fold::FOLD),
     tool!(["gunzip", "gzip", "zcat"], archive::gzip::gzip, archive::gzip::GZIP),
@@ -210,9 +210,9 @@ pub const TOOLS: &[Tool] = &[
     tool!(["install"], install::install, install::INSTALL),
     tool!(["join"], comm::join, comm::JOIN),
     tool!(["jq"], jq::jq, jq::JQ),
-    // It is the lab's own.
+    // It has no real counterpart.
     tool!(["lab"], lab::lab, own & []),
-    // What is printed stands in the console to be scrolled through.
+    // The console has scrollback, so there is no paging.
     tool!(["less", "more"], cat::cat, cat::LESS),
     tool!(["ln"], ln::ln, ln::LN),
     tool!(["ls"], ls::ls, ls::LS),
@@ -230,7 +230,7 @@ pub const TOOLS: &[Tool] = &[
     tool!(["pkill"], pgrep::pgrep, pgrep::PKILL),
     tool!(["pidof"], pidof::pidof, pidof::PIDOF),
     tool!(["printenv"], printenv::printenv, printenv::PRINTENV),
-    // Its letters need no dash, and mean one thing with it and another without.
+    // Its options need no dash, and their meaning depends on whether they have one.
     tool!(["ps"], ps::ps, own & []),
     tool!(["readlink"], realpath::realpath, realpath::READLINK),
     tool!(["realpath"], realpath::realpath, realpath::REALPATH),
@@ -272,7 +272,7 @@ pub const TOOLS: &[Tool] = &[
 
 /// The program of that name on a machine with this release of etcd.
 pub fn find(name: &str, profile: Profile) -> Option<Program> {
-    // It came with 3.5.
+    // etcdutl was added in 3.5.
     let is_there = name != "etcdutl" || profile >= Profile::V3_5;
     let tool = TOOLS.iter().find(|tool| is_there && tool.names.contains(&name));
     tool.map(|tool| tool.program)

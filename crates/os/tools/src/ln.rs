@@ -1,4 +1,4 @@
-//! `ln -s`. A file has one name: other links than symbolic ones are not in this lab.
+//! `ln -s`. Hard links are not supported.
 
 use posix::{Options, Process, ToolResult, flag, path};
 

@@ -1,4 +1,4 @@
-//! `ls`, one name a line, as into a pipe. Left out: columns and colours.
+//! `ls`, with one name per line as when writing to a pipe. Left out: columns and colours.
 
 use posix::{
     ByteString, Exit, Files, Given, Kind, Node, Options, Process, ToolResult, flag, format_date,
@@ -42,7 +42,8 @@ pub(super) const LS: Options = Options::new(&[
     flag('U', ""),
     flag('v', ""),
     flag('X', ""),
-    // There are no columns, no colours and no links, and names are shown as they are.
+    // There are no columns or colours, operands that are links are followed, and names are not
+    // quoted.
     flag('1', "").idle(),
     maybe('c', "color").long_only().idle(),
     flag('k', "kibibytes").idle(),
@@ -58,10 +59,10 @@ pub(super) const LS: Options = Options::new(&[
 )
 .with_status(2);
 
-/// So long a time is shown with its hour, half a year.
+/// Files modified within this time, half a year, are shown with the time of day.
 const RECENT_US: u64 = 15_778_476_000_000;
 
-/// A name that is shown, and what it leads to.
+/// A name to list and its node.
 struct Entry {
     name: ByteString,
     node: Node,
@@ -95,7 +96,7 @@ pub(super) async fn ls(process: Process) -> ToolResult {
     rows(&process, &options, &plain).await?;
     sort(&options, &mut directories);
     let mut is_first = plain.is_empty();
-    // The next one is the last.
+    // A stack, so the directories are in reverse order.
     let mut left: Vec<ByteString> = directories.into_iter().rev().map(|entry| entry.name).collect();
     while let Some(name) = left.pop() {
         if many {

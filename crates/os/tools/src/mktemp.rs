@@ -1,4 +1,4 @@
-//! `mktemp`. Names are drawn from the session's chance.
+//! `mktemp`. Names come from the session's seeded random number generator.
 
 use posix::{Options, Process, ToolResult, flag, maybe, path, value};
 

@@ -1,11 +1,11 @@
-//! `mv`. Left out: asking, and copies of what was there.
+//! `mv`. Left out: interactive prompts and backups.
 
 use posix::{Kind, Options, Process, ToolResult, flag, path, value};
 
 use crate::operands::{keeps, targets};
 
 pub(super) const MV: Options = Options::new(&[
-    // Nobody is asked.
+    // There are no prompts to suppress.
     flag('f', "force").idle(),
     flag('n', "no-clobber"),
     value('t', "target-directory"),

@@ -1,4 +1,5 @@
-//! `nohup`: the command does not hear SIGHUP. Its output stays where it is: there is no terminal to lose.
+//! `nohup`: runs a command with SIGHUP ignored. Output is not redirected, since the terminal never
+//! hangs up.
 
 use posix::{Options, Process, ToolResult, Trap};
 

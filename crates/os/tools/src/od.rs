@@ -1,5 +1,5 @@
-//! `od`: bytes as numbers and characters. Left out: numbers with a point (`-t f`), `-S`, and an offset
-//! as an operand.
+//! `od`: dumps bytes as numbers and characters. Left out: floating point (`-t f`), `-S` and offset
+//! operands.
 
 use posix::{ByteString, Given, Options, Process, ToolResult, byte_count, flag, value};
 
@@ -19,7 +19,7 @@ pub(super) const OD: Options = Options::new(&[
     value('N', "read-bytes"),
     value('t', "format"),
     value('w', "width"),
-    // Numbers with a point.
+    // Floating point.
     flag('f', "").absent(),
 ])
 .without("--endian S --strings --traditional");
@@ -48,7 +48,7 @@ struct Format {
 }
 
 pub(super) async fn od(process: Process) -> ToolResult {
-    // Only an attached value counts; alone it means 32.
+    // The width must be attached; `-w` alone means 32.
     let alone = |word: &ByteString| *word == "-w" || *word == "--width";
     let word = |word: &ByteString| if alone(word) { "-w32".into() } else { word.clone() };
     let words: Vec<ByteString> = process.words().iter().map(word).collect();
@@ -103,7 +103,7 @@ fn settings(options: &Given) -> Result<(Dump, usize, usize), String> {
     Ok((dump, number('j', 0)?, number('N', usize::MAX)?))
 }
 
-/// Reads what `-t` is given, such as `x1zc`.
+/// Parses the value of `-t`, such as `x1zc`.
 fn read_formats(word: &str, formats: &mut Vec<Format>) -> Result<(), String> {
     let mut rest = word;
     while let Some(letter) = rest.chars().next() {
@@ -190,7 +190,7 @@ impl Dump {
         }
     }
 
-    /// Columns of all formats end together, so the narrower ones are spread.
+    /// Formats one block. Narrower formats are padded so that the columns of all formats line up.
     fn block(&self, format: Format, block: &[u8], out: &mut String) {
         let fields = self.width / format.size;
         let widest = |other: &Format| (other.digits() + 1) * (self.width / other.size);
@@ -217,7 +217,7 @@ const ASCII_NAMES: [&str; 33] = [
 ];
 
 impl Format {
-    /// Of the longest number.
+    /// The width of the longest value.
     fn digits(self) -> usize {
         let of = |widths: [usize; 4]| widths[self.size.ilog2() as usize];
         match self.letter {
@@ -229,7 +229,7 @@ impl Format {
         }
     }
 
-    /// One field; what the input's end leaves out of it is zero.
+    /// Formats one field, padded with zeros at the end of the input.
     fn show(self, bytes: &[u8]) -> String {
         let mut all = [0; 8];
         all[..bytes.len()].copy_from_slice(bytes);

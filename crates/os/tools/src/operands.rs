@@ -1,4 +1,4 @@
-//! What tools that work on files say of their operands.
+//! Operand handling and error messages shared by the file tools.
 
 use posix::{ByteString, Exit, Given, NOT_DIRECTORY, NOT_FOUND, Process, ToolResult, path};
 
@@ -16,7 +16,7 @@ pub(crate) struct Target {
     pub(crate) path: ByteString,
 }
 
-/// Sources and what each becomes, by `-t` and `-T` too. Without any it ends the tool.
+/// Pairs each source with its destination, honouring `-t` and `-T`. Exits if operands are missing.
 pub(crate) async fn targets(process: &Process, options: &Given) -> Result<Vec<Target>, Exit> {
     let name = process.name();
     let hint = format!("Try '{name} --help' for more information.\n");
@@ -51,7 +51,8 @@ pub(crate) async fn targets(process: &Process, options: &Given) -> Result<Vec<Ta
     Ok(sources.iter().map(place).collect())
 }
 
-/// Whether a file in the way stays: by `-n`, or by `-u` because it is newer.
+/// Whether to keep an existing destination: with `-n`, or with `-u` if it is not older than the
+/// source.
 pub(crate) fn keeps(process: &Process, options: &Given, from: &[u8], to: &[u8]) -> bool {
     let time = |path| process.files().node(path).map(|node| node.modified_us()).ok();
     let is_there = process.files().exists(to);

@@ -7,7 +7,8 @@ pub(super) const PIDOF: Options = Options::new(&[
     flag('q', ""),
     value('d', ""),
     value('o', ""),
-    // All have one root directory, and none of it is far away or stuck; a script has its own name.
+    // There is no chroot, network file system or stuck process, and scripts run under their own
+    // names.
     flag('c', "").idle(),
     flag('n', "").idle(),
     flag('x', "").idle(),
@@ -16,7 +17,7 @@ pub(super) const PIDOF: Options = Options::new(&[
 .without("h")
 .refusing(|name, refused| match refused {
     Refused::Absent(_) => usual_refusal(name, refused),
-    // The real one tells the system's log alone.
+    // The real pidof reports this only to syslog.
     _ => String::new(),
 });
 

@@ -1,5 +1,7 @@
-//! `ps` over the processes of this machine. The lab's own members run elsewhere (`lab status` shows them);
-//! those that `etcd` started here are seen. Its letters need no dash, so there is no table.
+//! `ps` for this machine's processes.
+//!
+//! It lists members started here with `etcd`, but not the lab's own members, which run elsewhere
+//! (`lab status` shows them). Its options need no dash, so there is no option table.
 
 use posix::{Process, ToolResult};
 

@@ -72,7 +72,7 @@ pub(super) async fn realpath(process: Process) -> ToolResult {
     Ok(status)
 }
 
-/// The way from one directory to a path.
+/// The relative path from directory `from` to `to`.
 fn relative(from: &[u8], to: &[u8]) -> ByteString {
     let parts = |path: &[u8]| -> Vec<Vec<u8>> {
         path.split(|byte| *byte == b'/')

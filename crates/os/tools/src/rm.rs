@@ -1,4 +1,4 @@
-//! `rm`. Left out: asking before each file.
+//! `rm`. Left out: interactive prompts.
 
 use posix::{Kind, NOT_FOUND, Options, Process, ToolResult, flag};
 
@@ -34,7 +34,7 @@ pub(super) async fn rm(process: Process) -> ToolResult {
             status = 1;
             continue;
         }
-        // A link goes, and not what it leads to.
+        // Remove a link itself, not its target.
         let kind = match process.files().link(&path) {
             Some(link) => Ok(link.kind),
             None => process.files().kind(&path),

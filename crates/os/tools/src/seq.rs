@@ -1,4 +1,4 @@
-//! `seq`. Left out: a format of one's own.
+//! `seq`. Left out: custom formats (`-f`).
 
 use posix::{Options, Process, ToolResult, flag, value};
 
@@ -7,7 +7,7 @@ pub(super) const SEQ: Options = Options::new(&[value('s', "separator"), flag('w'
     .numbers()
     .in_front();
 
-/// A number as digits before and after its point.
+/// Parses a decimal into its digits as an integer and its number of decimal places.
 fn parse(text: &str) -> Option<(i128, usize)> {
     let (whole, part) = text.split_once('.').unwrap_or((text, ""));
     let digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
@@ -54,7 +54,8 @@ pub(super) async fn seq(process: Process) -> ToolResult {
         process.err(text).await?;
         return Ok(1);
     }
-    // All three in units of the smallest digit; so many digits are shown.
+    // Scale all three to the finest precision. The first value and the step set the precision
+    // shown.
     let digits = first.1.max(step.1).max(last.1);
     let shown_digits = first.1.max(step.1);
     let scaled =

@@ -1,4 +1,4 @@
-//! `sort`, in byte order (the C locale). Left out: files of its own, and several at once.
+//! `sort`, in byte order (the C locale). Left out: temporary files and parallel sorting.
 
 use std::cmp::Ordering;
 
@@ -25,13 +25,13 @@ struct Order {
     reverse: bool,
 }
 
-/// One `-k` key: fields and characters from 1; no character is the whole field.
+/// One `-k` key. Fields and characters count from 1; character 0 means the whole field.
 #[derive(Clone, Debug, Default)]
 struct Key {
     first: (usize, usize),
     last: Option<(usize, usize)>,
     skips_blanks_of_last: bool,
-    /// None: that of the whole command.
+    /// `None` uses the global ordering options.
     order: Option<Order>,
 }
 
@@ -112,7 +112,7 @@ impl Order {
         if self.reverse { order.reverse() } else { order }
     }
 
-    /// The bytes that count.
+    /// The bytes that are compared.
     fn counted(&self, text: &[u8]) -> Vec<u8> {
         let counts = |byte: &u8| {
             (!self.dictionary || byte.is_ascii_alphanumeric() || b" \t".contains(byte))
@@ -242,7 +242,7 @@ fn key(text: &str) -> Option<Key> {
     })
 }
 
-/// Where the fields of a line begin and end. Without a separator the blanks before one belong to it.
+/// The start and end of each field. Without a separator, a field includes its leading blanks.
 fn fields(line: &[u8], separator: Option<u8>) -> Vec<(usize, usize)> {
     let (mut fields, mut at) = (Vec::new(), 0);
     if let Some(separator) = separator {
@@ -265,7 +265,7 @@ fn fields(line: &[u8], separator: Option<u8>) -> Vec<(usize, usize)> {
     fields
 }
 
-/// The bytes that a key means.
+/// The part of a line that a key selects.
 fn field<'a>(line: &'a [u8], key: &Key, separator: Option<u8>) -> &'a [u8] {
     let fields = fields(line, separator);
     let skip = |from: usize, skips: bool| match skips {
@@ -307,7 +307,7 @@ fn number(text: &[u8]) -> (i128, i128) {
     (sign * whole, sign * part)
 }
 
-/// `-g`: what is no number comes first.
+/// `-g`: non-numbers sort first.
 fn general(text: &[u8]) -> f64 {
     let text = String::from_utf8_lossy(text);
     let text = text.trim_start();
@@ -330,7 +330,7 @@ fn sized(text: &[u8]) -> (i32, i128, i128) {
     (unit * sign, whole, part)
 }
 
-/// `-M`: what is no month comes first.
+/// `-M`: unknown names sort first.
 fn month(text: &[u8]) -> usize {
     let name: Vec<u8> =
         text.trim_ascii_start().iter().take(3).map(u8::to_ascii_uppercase).collect();
@@ -339,7 +339,7 @@ fn month(text: &[u8]) -> usize {
     months.iter().position(|month| month.as_bytes() == name).map_or(0, |at| at + 1)
 }
 
-/// `-R`: equal lines stay together; the same lines always come in the same order here.
+/// `-R`: sorts by a fixed hash, so equal lines stay together and the order is deterministic.
 fn scrambled(text: &[u8]) -> u64 {
     let step = |hash: u64, byte: &u8| (hash ^ u64::from(*byte)).wrapping_mul(0x100_0000_01b3);
     let hash = text.iter().fold(0xcbf2_9ce4_8422_2325, step);

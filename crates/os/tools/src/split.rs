@@ -1,4 +1,4 @@
-//! `split`: a file in pieces. Left out: pieces by their number.
+//! `split`. Left out: splitting into a given number of pieces (`-n`).
 
 use posix::{Options, Process, ToolResult, byte_count, flag, maybe, value};
 

@@ -1,8 +1,8 @@
-//! `ss` (iproute2 6.1) over the machine's TCP sockets; the lab has no others. Columns are as wide as what is in them, as
-//! in a pipe.
+//! `ss` (iproute2 6.1) for the machine's TCP sockets; the lab has no others. Columns fit their
+//! contents, as when writing to a pipe.
 //!
-//! What a process has open is numbered in its order, since nothing else here has descriptors. Left out: filters, timers,
-//! memory and what TCP knows of a connection.
+//! Sockets have no real descriptors here, so each process's are numbered in listing order. Left
+//! out: filters, timers, memory and TCP internals.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,7 +18,7 @@ pub(super) const SS: Options = Options::new(&[
     flag('H', "no-header"),
     flag('4', "ipv4"),
     flag('6', "ipv6"),
-    // There are none of these, and columns are never cut.
+    // The lab has no such sockets, and lines are never wrapped.
     flag('u', "udp"),
     flag('x', "unix"),
     flag('w', "raw"),
@@ -30,14 +30,14 @@ pub(super) const SS: Options = Options::new(&[
      --xdp M --mptcp K --kill f --family A --query --socket D --diag F --filter --inet-sockopt h",
 );
 
-/// How many may wait to be accepted, as Go's programs ask for it.
+/// The listen backlog that Go programs request.
 const BACKLOG: &str = "4096";
 const COMMAND_CHARS: usize = 15;
 /// Names of ports in Debian's `/etc/services`.
 const SERVICES: [(&str, &str); 4] =
     [("22", "ssh"), ("80", "http"), ("443", "https"), ("8080", "http-alt")];
 
-/// A column: its heading, whether its text is at the right end, and what stands before it.
+/// Each column's heading, whether it is right-aligned, and the separator before it.
 const COLUMNS: [(&str, bool, &str); 9] = [
     ("Netid", false, ""),
     ("State", false, " "),
@@ -68,7 +68,7 @@ pub(super) async fn ss(process: Process) -> ToolResult {
     let of_both: BTreeSet<u16> =
         sockets.iter().filter(|it| it.local.starts_with('*')).map(|it| port(&it.local)).collect();
     for socket in &mut sockets {
-        // Whoever listens for both families sees the older one's addresses as the newer one's.
+        // On a dual-stack listener, IPv4 connections appear with IPv4-mapped IPv6 addresses.
         if let Some(peer) = socket.peer.as_mut().filter(|_| of_both.contains(&port(&socket.local)))
         {
             (socket.local, *peer) = (mapped(&socket.local), mapped(peer));
@@ -93,13 +93,13 @@ pub(super) async fn ss(process: Process) -> ToolResult {
             row(socket, users, has('n'))
         })
         .collect();
-    // With one kind of sockets nobody has to be told which it is.
+    // The Netid column is omitted if only one socket type is selected.
     let first = usize::from(has('t') && !others);
     process.out(table(&rows, first, !has('H'))).await?;
     Ok(0)
 }
 
-/// One that is open for both families is the newer one's.
+/// A dual-stack socket counts as IPv6.
 fn is_ipv6(address: &str) -> bool {
     address.starts_with(['*', '['])
 }
@@ -116,10 +116,10 @@ fn port(address: &str) -> u16 {
 fn users(process: &Process, pid: u32, opened: &mut BTreeMap<u32, u32>) -> String {
     let all = process.kernel.alive();
     let Some(proc) = all.iter().find(|proc| proc.pid == pid) else { return String::new() };
-    // Behind what every program has open.
+    // Number from 3, after the standard descriptors.
     let descriptor = opened.entry(pid).or_insert(2);
     *descriptor += 1;
-    // Linux keeps no more of a name.
+    // Linux truncates command names to this length.
     let name: String = proc.program().chars().take(COMMAND_CHARS).collect();
     format!(" users:((\"{name}\",pid={pid},fd={descriptor}))")
 }
@@ -137,7 +137,7 @@ fn row(socket: &Socket, users: String, in_numbers: bool) -> Row {
         None => ("LISTEN", BACKLOG),
         Some(_) => ("ESTAB", "0"),
     };
-    // The real one fills these two up to the width of their headings, also where it writes none.
+    // The real ss pads these two to the width of their headings, even without a header.
     let [waiting, backlog] = ["0", backlog].map(|count| format!("{count:<6}"));
     ["tcp".into(), state.into(), waiting, backlog, local, local_port, peer, peer_port, users]
 }

@@ -1,8 +1,9 @@
-//! What programs that run others say when they cannot.
+//! Error reporting for tools that run other programs.
 
 use posix::{DENIED, NOT_FOUND, NotStarted, Process};
 
-/// Says, as coreutils do, that a command cannot be started.
+/// Checks that a command can be started. If not, reports it as coreutils do and returns the exit
+/// status.
 pub(crate) async fn checked(process: &Process, command: &Process) -> Result<(), i32> {
     let (error, status) = match command.kernel.programs().startable(command) {
         Ok(()) => return Ok(()),

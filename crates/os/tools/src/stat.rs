@@ -1,9 +1,10 @@
-//! `stat`. Left out: links, inodes, blocks and file systems, which the lab's files do not have.
+//! `stat`. Left out: link counts, inodes, blocks and file systems, which the lab's files do not
+//! have.
 
 use posix::escape::{Style, unescape};
 use posix::{FsError, Kind, Node, Options, Process, ToolResult, flag, format_date, value};
 
-/// What it tells of a file.
+/// The metadata that `stat` prints.
 struct Facts {
     node: Node,
     owner: String,
@@ -37,7 +38,7 @@ pub(crate) fn mode_text(node: &Node) -> String {
     };
     let has = |at: u32| node.mode >> at & 1 == 1;
     let sign = |at: u32| {
-        // Set-uid, set-gid and the sticky bit stand where `x` does.
+        // Set-uid, set-gid and the sticky bit are shown in place of `x`.
         let special = at.is_multiple_of(3) && has(9 + at / 3);
         match (special, has(at)) {
             (true, true) if at == 0 => 't',
@@ -112,7 +113,7 @@ fn date(us: u64) -> String {
     format_date(us, "%F %T.%N +0000")
 }
 
-/// The error is a sign that the lab has nothing for.
+/// Expands a format. The error is an unsupported conversion character.
 fn formatted(format: &str, name: &str, facts: &Facts) -> Result<String, char> {
     let Facts { node, owner, kind, size, modified_us } = facts;
     let (mut text, mut chars) = (String::new(), format.chars());
@@ -129,7 +130,7 @@ fn formatted(format: &str, name: &str, facts: &Facts) -> Result<String, char> {
             'A' => mode_text(node),
             'u' | 'g' => node.owner.id.to_string(),
             'U' | 'G' => owner.clone(),
-            // Nothing but writing changes a file here.
+            // Only the modification time is tracked.
             'x' | 'y' | 'z' => date(*modified_us),
             'X' | 'Y' | 'Z' => (modified_us / 1_000_000).to_string(),
             '%' => "%".into(),

@@ -1,7 +1,7 @@
-//! `sudo` and `su`. Nobody is asked for a password, and everybody but services may.
+//! `sudo` and `su`. There are no passwords, and every user except system accounts may use `sudo`.
 //!
-//! As on Debian `sudo` gives a command a fresh environment, so that `ETCDCTL_API=3 sudo etcdctl` loses the
-//! variable. A shell for somebody else is a login on this machine.
+//! As on Debian, `sudo` resets the environment, so `ETCDCTL_API=3 sudo etcdctl` loses the variable.
+//! A shell for another user is implemented as a login on this machine.
 
 use posix::{
     Account, ByteString, DEPTH_MAX, Options, Process, Refused, ToolResult, USUAL_PATH, User,
@@ -16,7 +16,7 @@ pub(super) const SUDO: Options = Options::new(&[
     flag('i', "login"),
     flag('s', "shell"),
     flag('E', "preserve-env"),
-    // There is nobody to ask, and a home is always the new user's.
+    // There are no password prompts, and `HOME` is always set to the target user's.
     flag('n', "non-interactive").idle(),
     flag('H', "set-home").idle(),
     flag('S', "stdin").idle(),
@@ -53,11 +53,11 @@ pub(super) const SU: Options = Options::new(&[
     "f --fast g --group G --supp-group P --pty w --whitelist-environment --session-command V h",
 );
 
-/// Those with smaller numbers are services.
+/// Lower user IDs belong to system accounts.
 const FIRST_PERSON: u32 = 1000;
 const KEPT: [&str; 3] = ["TERM", "LANG", "HOSTNAME"];
 
-/// The process as that account, with an environment of its own.
+/// The process as another user, with a reset environment unless `keeps` is set.
 fn become_account(process: &Process, to: &Account, keeps: bool) -> Process {
     let mut next = process.clone().as_user(to.user);
     if !keeps {
@@ -131,7 +131,7 @@ pub(super) async fn sudo(process: Process) -> ToolResult {
             let text = posix::joined(&words);
             run(&process, next, vec!["bash".into(), "-c".into(), text.as_str().into()]).await
         }
-        // A shell for root is the same, however it is asked for.
+        // `sudo bash`, `sudo sh` and `sudo su` all start a login shell.
         false if words.len() == 1 && ["bash", "sh", "su"].contains(&&*words[0].text()) => {
             ssh::login_here(&process, &to.name).await
         }

@@ -4,7 +4,7 @@ use posix::{Options, Process, ToolResult, duration_us, flag, maybe, value};
 
 use crate::ends::{bad_count, count, heading, old_style, tail_start};
 
-/// `--follow`, which may say by what.
+/// `--follow`, with an optional mode.
 const FOLLOW: char = '\u{1}';
 
 pub(super) const TAIL: Options = Options::new(&[

@@ -18,7 +18,7 @@ pub(super) const TIMEOUT: Options = Options::new(&[
     value('k', "kill-after"),
     flag('v', "verbose"),
     flag(PRESERVE, "preserve-status").long_only(),
-    // Nobody but the command reads the terminal.
+    // The command can always read the terminal.
     flag(FOREGROUND, "foreground").long_only().idle(),
 ])
 .in_front()
@@ -26,8 +26,8 @@ pub(super) const TIMEOUT: Options = Options::new(&[
 
 const TIMEOUT_HINT: &str = "Try 'timeout --help' for more information.\n";
 
-/// A signal to the command when the time is up, and status 124. Signals to timeout itself go on to the
-/// command.
+/// Signals the command when the time is up and exits with 124. Signals sent to `timeout` are
+/// forwarded to the command.
 pub(super) async fn timeout(process: Process) -> ToolResult {
     let options = process.options(&TIMEOUT).await?;
     let wrong = async |text: String| {
@@ -86,7 +86,7 @@ pub(super) async fn timeout(process: Process) -> ToolResult {
             timed_out = true;
             sent.push(*number);
             kernel.signal_tree(pid, *number);
-            // So that also one that was stopped hears of it.
+            // Continue a stopped command, so that it receives the signal.
             kernel.signal_tree(pid, SIGCONT);
             next = kill_after_us.take().map(|us| (timer(us), SIGKILL));
         }

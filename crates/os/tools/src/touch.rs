@@ -12,7 +12,7 @@ pub(super) const TOUCH: Options = Options::new(&[
     value('d', "date"),
     value('r', "reference"),
     value('t', ""),
-    // The real one takes it and does nothing; and there are no links.
+    // GNU touch also ignores `-f`, and links are always followed.
     flag('f', "").idle(),
     flag('h', "no-dereference").idle(),
 ])
@@ -54,7 +54,7 @@ pub(super) async fn touch(process: Process) -> ToolResult {
         },
         _ => Ok(i64::try_from(now_us).unwrap_or(i64::MAX)),
     };
-    // Nothing here is older than 1970.
+    // Times before 1970 cannot be stored.
     let time_us = match given {
         Ok(us) => u64::try_from(us).unwrap_or(0),
         Err(error) => return process.fail(1, error).await,

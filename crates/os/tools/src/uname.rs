@@ -1,5 +1,4 @@
-//! `uname`, `id` and `nproc`. The machine is a Linux on x86_64, as its programs tell it; which release,
-//! nobody could say.
+//! `uname`, `id` and `nproc`. The machine reports Linux on x86_64, without a kernel release.
 
 use posix::{Options, Process, ToolResult, flag, value};
 
@@ -16,7 +15,7 @@ pub(super) const ID: Options = Options::new(&[
     flag('G', "groups"),
     flag('n', "name"),
     flag('u', "user"),
-    // Nobody runs as somebody else.
+    // The real and effective IDs are always equal.
     flag('r', "real").idle(),
 ])
 .without("a Z --context z --zero");

@@ -1,8 +1,7 @@
-//! `watch`: a command again and again, until Ctrl-C.
+//! `watch`: runs a command repeatedly until Ctrl-C.
 //!
-//! A real `watch` paints over its screen. A console of blocks has none to paint over, so what is
-//! printed is the first output and then, with a new heading, every output that differs from the one
-//! before: the last block is what a screen would show.
+//! The real `watch` redraws the screen, which the console's blocks cannot do. This one prints the
+//! first output and then, under a new heading, each output that differs from the previous one.
 
 use std::pin::{Pin, pin};
 use std::task::Poll;
@@ -22,7 +21,7 @@ pub(super) const WATCH: Options = Options::new(&[
     flag('g', "chgexit"),
     flag('e', "errexit"),
     flag('x', "exec"),
-    // Nothing rings, and there are no colours but the command's own.
+    // There is no bell, and the command's colours are passed through.
     flag('b', "beep").idle(),
     flag('c', "color").idle(),
     flag('p', "precise").idle(),
@@ -31,7 +30,7 @@ pub(super) const WATCH: Options = Options::new(&[
 .without("d --differences q --equexit h v")
 .in_front();
 
-/// What the words ask for.
+/// The parsed command line.
 struct Wish {
     interval_us: u64,
     title: bool,
@@ -39,7 +38,7 @@ struct Wish {
     until_change: bool,
     /// Ends when the command fails.
     until_failure: bool,
-    /// The words are the command, and no text for a shell.
+    /// `-x`: run the arguments directly instead of through a shell.
     is_direct: bool,
     command: Vec<String>,
 }
@@ -71,7 +70,7 @@ pub(super) async fn watch(process: Process) -> ToolResult {
     let catch = process.proc.catch();
     let mut running = pin!(repeat(&process, &wish));
     std::future::poll_fn(|cx| {
-        // Ctrl-C is how one leaves it: no failure.
+        // Ctrl-C is the normal way to exit, so it is not a failure.
         if catch.poll_next(cx).is_ready() {
             return Poll::Ready(Ok(0));
         }
@@ -111,7 +110,7 @@ fn heading(process: &Process, interval_us: u64, text: &str) -> String {
     format!("{left}{:gap$}{right}\n\n", "")
 }
 
-/// Runs a text in a shell; its status and all that it printed.
+/// Runs the command and returns its status and combined output.
 async fn capture(process: &Process, wish: &Wish, text: &str) -> (i32, Vec<u8>) {
     let (writer, reader) = pipe(1 << 16);
     let mut child = match wish.is_direct {

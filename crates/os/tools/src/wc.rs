@@ -46,7 +46,8 @@ pub(super) async fn wc(process: Process) -> ToolResult {
         .filter(|(flag, _)| options.has(*flag) || (every && !['m', 'L'].contains(flag)))
         .map(|(_, column)| column)
         .collect();
-    // One number of one file stands alone; standard input gets the columns of an unknown size.
+    // A single count for a single file is not padded. Standard input has an unknown size, so it
+    // gets a fixed width.
     let width = if columns.len() == 1 && rows.len() < 2 {
         1
     } else if options.operands.is_empty() {

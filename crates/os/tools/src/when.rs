@@ -1,15 +1,16 @@
-//! Times as people write them: what `date -d`, `touch -d` and `find -newermt` are given.
+//! The date parser for `date -d`, `touch -d` and `find -newermt`.
 //!
-//! Read are dates (`2024-01-09`, `1/9/2024`, `9 Jan 2024`, `Jan 9`), times (`12:30`, `2:30pm`,
-//! `08:00:00.5Z`), zones as numbers or `UTC`, `@seconds`, weekdays, and steps such as `-7 days`,
-//! `next month`, `2 hours ago` and `yesterday`. Left out: names of other zones, and a year alone.
+//! It accepts dates (`2024-01-09`, `1/9/2024`, `9 Jan 2024`, `Jan 9`), times (`12:30`, `2:30pm`,
+//! `08:00:00.5Z`), numeric zones or `UTC`, `@seconds`, weekdays, and relative items such as `-7
+//! days`, `next month`, `2 hours ago` and `yesterday`. Left out: other zone names, and a year
+//! alone.
 
 use proto::date::{civil, days};
 
 const SECOND_US: i64 = 1_000_000;
 const DAY_S: i64 = 86_400;
 
-/// The time that a text means, microseconds since 1970; None if it means none.
+/// Parses a date into microseconds since 1970; `None` if it is invalid.
 pub(crate) fn parse(text: &str, now_us: u64) -> Option<i64> {
     let now_us = i64::try_from(now_us).ok()?;
     let text = text.trim();
@@ -25,7 +26,7 @@ pub(crate) fn parse(text: &str, now_us: u64) -> Option<i64> {
     when.meant(now_us)
 }
 
-/// What `date` sets the clock by: `MMDDhhmm`, with `YY` or `CCYY` behind it, and `.ss`.
+/// Parses the operand that `date` sets the clock with: `MMDDhhmm[[CC]YY][.ss]`.
 pub(crate) fn clock(text: &str, now_us: u64) -> Option<i64> {
     let (digits, seconds) = text.split_once('.').unwrap_or((text, "00"));
     let is_number = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
@@ -105,7 +106,7 @@ fn tokens(text: &str) -> Option<Vec<Token>> {
     Some(tokens)
 }
 
-/// What the words have said so far.
+/// The parts parsed so far.
 #[derive(Default)]
 struct When {
     date: Option<(i64, i64, i64)>,
@@ -176,7 +177,7 @@ impl When {
         Some(())
     }
 
-    /// Reads what stands first and gives how many tokens it was.
+    /// Parses the first item and returns the number of tokens consumed.
     fn take(&mut self, tokens: &[Token]) -> Option<usize> {
         use Token::{Number, Sign, Word};
         self.is_any = true;
@@ -218,7 +219,7 @@ impl When {
                     (0..24).contains(&hour) && (0..60).contains(&minute) && us < 61 * SECOND_US;
                 self.time_us = Some((hour * 60 + minute) * 60 * SECOND_US + us).filter(|_| is_time);
                 self.time_us?;
-                // +02:00 or -0730 right behind a time is a zone.
+                // +02:00 or -0730 directly after a time is a zone.
                 if let [Number(zone, Some(sign)), rest @ ..] = &tokens[used..] {
                     let zone_number: i64 = zone.parse().ok()?;
                     let (hours, minutes) = match rest {
@@ -279,7 +280,8 @@ impl When {
         }
     }
 
-    /// A day of a month, and the year that may follow. Gives how many tokens the year was.
+    /// Records a day and month, with the year if one follows. Returns the number of tokens the year
+    /// took.
     fn dated(&mut self, (month, day): (i64, i64), rest: &[Token]) -> Option<usize> {
         if let [Token::Number(year, _), after @ ..] = rest
             && year.len() == 4
@@ -435,7 +437,7 @@ mod tests {
     }
 
     #[test]
-    fn clocks_are_set_by_numbers_in_their_own_order() {
+    fn clock_operands_are_parsed_as_month_day_time_year() {
         let now_us = 1_715_768_430_000_000;
         for (text, expected) in [
             ("01020304", Some("2024-01-02 03:04:00")),

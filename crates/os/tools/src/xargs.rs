@@ -1,13 +1,13 @@
-//! `xargs`: commands from words of standard input.
+//! `xargs`: builds commands from the words of standard input.
 //!
-//! Left out: `-P` runs one after the other, and limits on the length of a command.
+//! `-P` is accepted, but commands run sequentially. There is no limit on a command's length.
 
 use posix::escape::{Style, unescape};
 use posix::{ByteString, End, Exit, Fd, Options, Process, ToolResult, flag, maybe, value};
 
 use crate::start::checked;
 
-/// Words that one command may get.
+/// Maximum number of input words per command.
 const WORDS_MAX: usize = 5_000;
 
 const INTERACTIVE: char = 'p';
@@ -23,9 +23,9 @@ pub(super) const XARGS: Options = Options::new(&[
     value('n', "max-args"),
     flag('r', "no-run-if-empty"),
     flag('t', "verbose"),
-    // Commands run one after the other, which gives one of the orders that several could have.
+    // Commands run sequentially, which is one valid order of a parallel run.
     value('P', "max-procs").idle(),
-    // A command may be as long as it likes.
+    // There is no limit on a command's length.
     value('s', "max-chars").idle(),
     flag('x', "exit").idle(),
     flag(INTERACTIVE, "interactive").absent(),
@@ -33,7 +33,7 @@ pub(super) const XARGS: Options = Options::new(&[
 .without("e --eof l o --open-tty --process-slot-var --show-limits")
 .in_front();
 
-/// What the options say.
+/// The parsed options.
 struct Wish {
     most: usize,
     lines: Option<usize>,
@@ -119,7 +119,7 @@ impl Wish {
     }
 }
 
-/// Words between blanks; quotes and backslashes protect.
+/// Splits at blanks, honouring quotes and backslashes.
 fn quoted_words(text: &str) -> Result<Vec<String>, &'static str> {
     let (mut words, mut word, mut chars) = (Vec::new(), None::<String>, text.chars());
     while let Some(c) = chars.next() {

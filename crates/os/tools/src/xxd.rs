@@ -80,7 +80,7 @@ pub(super) async fn xxd(process: Process) -> ToolResult {
     Ok(i32::from(!fine))
 }
 
-/// What hexdump shows without `-C`: words of two bytes, the low one first; repeated lines are a star.
+/// hexdump's default format: two-byte little-endian words, with `*` for repeated lines.
 fn words(bytes: &[u8], skipped: usize, shows_all: bool) -> String {
     let (mut out, mut before, mut starred) = (String::new(), None, false);
     for (at, line) in bytes.chunks(16).enumerate() {

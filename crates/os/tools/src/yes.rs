@@ -1,4 +1,4 @@
-//! `yes`: a line for ever, until nobody reads it.
+//! `yes`: repeats a line until its output is closed.
 
 use posix::{Options, Process, ToolResult, joined};
 

@@ -1,4 +1,4 @@
-//! cfssl's flags, which are Go's, and its errors, which are JSON with a number.
+//! cfssl's Go-style flags and its JSON errors with numeric codes.
 
 use std::fmt;
 
@@ -23,7 +23,7 @@ impl Error {
         Error::Coded(code, text.into())
     }
 
-    /// Of a configuration file.
+    /// An error in the configuration file.
     pub(super) fn config(text: &str) -> Error {
         Error::coded(5_200, text)
     }
@@ -70,7 +70,7 @@ const ABSENT: [&str; 12] = [
     "responder",
 ];
 
-/// What a command was given.
+/// Parsed flags and operands.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Flags {
     values: Vec<(String, String)>,
@@ -78,9 +78,9 @@ pub(super) struct Flags {
 }
 
 pub(super) enum BadFlag {
-    /// The real one has it.
+    /// Exists in the real cfssl but is not supported here.
     Absent(String),
-    /// With what it says.
+    /// Any other error, with its message.
     Other(String),
 }
 

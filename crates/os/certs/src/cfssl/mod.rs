@@ -1,7 +1,7 @@
-//! `cfssl` and `cfssljson`: certificates from descriptions in JSON, as the hard way to Kubernetes and etcd's
-//! own pages make them.
+//! `cfssl` and `cfssljson`: create certificates from JSON descriptions, as in Kubernetes the Hard
+//! Way and etcd's documentation.
 //!
-//! Left out: remote authorities, bundles, revocation, scans and the server.
+//! Left out: remote CAs, bundles, revocation, scans and the server.
 
 mod json;
 mod output;
@@ -22,7 +22,7 @@ pub(crate) use output::cfssljson;
 
 const VERSION: &str = "Version: 1.2.0\nRevision: dev\nRuntime: go1.19.8\n";
 const TOO_FEW: &str = "not enough arguments are supplied --- please refer to the usage\n";
-/// Commands that the real one has beside those here.
+/// Commands of the real cfssl that are not supported.
 const ABSENT: [&str; 12] = [
     "bundle",
     "gencrl",
@@ -73,17 +73,17 @@ websites. For more information see the Baseline Requirements for the Issuance an
 of Publicly-Trusted Certificates, v.1.1.6, from the CA/Browser Forum (https://cabforum.org);
 specifically, section 10.2.3 (\"Information Requirements\").";
 
-/// Levels of the log that show.
+/// The log levels in use.
 const INFO: i64 = 1;
 const WARNING: i64 = 2;
 const ERROR: i64 = 3;
 
-/// What comes of a flag.
+/// How a flag is handled.
 pub(crate) fn effect(flag: &str) -> Option<Effect> {
     json::Flags::effect(flag)
 }
 
-/// One command at work.
+/// One invocation of a command.
 struct Run<'a> {
     process: &'a Process,
     given: json::Flags,
@@ -140,7 +140,7 @@ async fn run(process: &Process) -> Outcome {
     }
 }
 
-/// A new key, a request signed with it, and both as text.
+/// A private key and a CSR signed with it.
 struct Made {
     key: PrivateKey,
     request: Vec<u8>,
@@ -182,7 +182,7 @@ impl Run<'_> {
         let bytes =
             self.read(name).await.map_err(|_| Error::config("could not read configuration file"));
         let policy = bytes.and_then(|bytes| Policy::read(&bytes));
-        // The real one ends this line with nothing, too.
+        // The real cfssl also omits the trailing newline.
         policy.map(Some).map_err(|error| Stop::Said(format!("Failed to load config file: {error}")))
     }
 
@@ -228,7 +228,7 @@ impl Run<'_> {
         self.print(None, Some(&made.request), Some(&made.key)).await
     }
 
-    /// An authority that vouches for itself, with a new key or the one that is given.
+    /// Creates a self-signed CA with a new key, or with the one in `-ca-key`.
     async fn new_authority(&self, wanted: &Wanted) -> Outcome {
         let key = match self.given.value("ca-key") {
             "" => {
@@ -258,7 +258,7 @@ impl Run<'_> {
             .map_err(|_| Error::coded(2_002, "Failed to decode private key"))
     }
 
-    /// A request as it is described, with a new key unless there is one.
+    /// Builds a CSR from the description, generating a key if none is given.
     async fn make(&self, wanted: &Wanted, key: Option<PrivateKey>) -> Outcome<Made> {
         let key = match key {
             Some(key) => key,
@@ -289,7 +289,7 @@ impl Run<'_> {
         Ok(Made { key, request })
     }
 
-    /// The authority's own certificate.
+    /// Creates the CA's self-signed certificate.
     async fn certify_itself(&self, wanted: &Wanted, made: &Made) -> Outcome<Vec<u8>> {
         let subject = wanted.subject.to_der(Strings::Go);
         let profile = Profile::of_authority(wanted.authority.as_ref());
@@ -298,7 +298,7 @@ impl Run<'_> {
         self.write(&profile, &subject, &subject, &public, &extensions, &made.key).await
     }
 
-    /// A certificate of a request by the authority of `-ca`.
+    /// Signs a CSR with the CA in `-ca`.
     async fn certify(&self, request: &[u8], policy: &Policy) -> Outcome<Vec<u8>> {
         let (name, key) = (self.given.value("ca"), self.given.value("ca-key"));
         if name.is_empty() || key.is_empty() {
@@ -337,7 +337,7 @@ impl Run<'_> {
         extensions: &[Extension],
         key: &PrivateKey,
     ) -> Outcome<Vec<u8>> {
-        // To the next full minute, and then five back: clocks differ.
+        // Round to the nearest minute and backdate by five minutes to allow for clock skew.
         let not_before_s = (now_s(self.process) + 30).div_euclid(60) * 60 - 300;
         let not_after_s = not_before_s.saturating_add(profile.expiry_s);
         let template =
@@ -359,7 +359,7 @@ impl Run<'_> {
         self.print(Some(&certificate), None, None).await
     }
 
-    /// What was made, as JSON in one line.
+    /// Prints the results as one line of JSON.
     async fn print(
         &self,
         certificate: Option<&[u8]>,
@@ -391,7 +391,7 @@ fn new_key(process: &Process, algorithm: &str, size: u64) -> Result<PrivateKey, 
     }
 }
 
-/// What a key of this size signs with.
+/// The signature digest for a key of this size.
 fn digest(key: &PublicKey) -> Digest {
     match key {
         PublicKey::Rsa(key) if key.modulus.len() >= 512 => Digest::Sha512,

@@ -1,4 +1,4 @@
-//! What cfssl prints beside new certificates, and `cfssljson`, which makes files of its output.
+//! cfssl's informational output, and `cfssljson`, which writes cfssl's JSON output to files.
 
 use golang::unmarshal::{Value, unmarshal};
 use pki::name::Name;
@@ -151,7 +151,7 @@ const CFSSLJSON_USAGE: &str = "Usage of cfssljson:
     \toutput the response instead of saving to a file
 ";
 
-/// The files that an answer holds: the ending, the field, the mode.
+/// The files in cfssl's output: suffix, JSON field and mode.
 const FILES: [(&str, &str, u32); 3] =
     [(".pem", "cert", 0o644), ("-key.pem", "key", 0o600), (".csr", "csr", 0o644)];
 

@@ -1,4 +1,4 @@
-//! What an authority signs: the profiles of cfssl's configuration.
+//! The signing policy: the profiles in cfssl's configuration.
 
 use golang::duration::parse_ns;
 use golang::unmarshal::{Value, unmarshal};
@@ -35,7 +35,7 @@ const EXT_USAGES: [(&str, &[u8]); 8] = [
     ("ocsp signing", &[0x2b, 6, 1, 5, 5, 7, 3, 9]),
 ];
 
-/// How a certificate of one kind is made.
+/// A signing profile.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Profile {
     pub(super) expiry_s: i64,
@@ -45,7 +45,7 @@ pub(super) struct Profile {
     path_len_max: Option<u32>,
 }
 
-/// What an authority's own description says of it.
+/// The `ca` section of a CA's description.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Authority {
     pub(super) expiry_s: Option<i64>,
@@ -97,7 +97,7 @@ impl Policy {
         Ok(policy)
     }
 
-    /// The profile of that name, or what all others get.
+    /// The named profile, or the default one.
     pub(super) fn profile(&self, name: &str) -> Result<Profile, Error> {
         let found = self.profiles.iter().find(|(known, _)| known == name);
         let profile = found.map_or(&self.default, |(_, profile)| profile);
@@ -119,7 +119,7 @@ impl Profile {
         }
     }
 
-    /// An authority's own certificate: five years, unless it says otherwise.
+    /// The profile for a CA's own certificate. The default expiry is five years.
     pub(super) fn of_authority(wanted: Option<&Authority>) -> Profile {
         Profile {
             expiry_s: wanted.and_then(|wanted| wanted.expiry_s).unwrap_or(5 * YEAR_S),
@@ -136,7 +136,7 @@ impl Profile {
         let mut key_usage = 0;
         let mut ext_key_usage = Vec::new();
         for usage in &usages {
-            // Unknown ones are passed over, as the real one does.
+            // Ignore unknown usages, as cfssl does.
             key_usage |=
                 KEY_USAGES.iter().find(|(name, _)| name == usage).map_or(0, |(_, bit)| *bit);
             let known = EXT_USAGES.iter().find(|(name, _)| name == usage);
@@ -154,7 +154,7 @@ impl Profile {
         self.key_usage == 0 && self.ext_key_usage.is_empty()
     }
 
-    /// Of a certificate with this key's id, by an authority whose key has that one.
+    /// The extensions for a certificate with the given subject and authority key IDs.
     pub(super) fn extensions(
         &self,
         key_id: &[u8],
@@ -186,7 +186,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_configuration_that_is_wrong_says_so() {
+    fn invalid_configurations_are_reported() {
         let of = |profile: &str| {
             let text = format!("{{\"signing\":{{\"profiles\":{{\"k\":{profile}}}}}}}");
             Policy::read(text.as_bytes()).map_err(|error| error.to_string())

@@ -10,7 +10,7 @@ use pki::name::{Attribute, KINDS, Name};
 use super::json::Error;
 use super::policy::{Authority, expiry};
 
-/// In the order in which they stand in a subject.
+/// Name attributes in the order they appear in a subject.
 const PARTS: [&str; 5] = ["C", "ST", "L", "O", "OU"];
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -63,14 +63,14 @@ impl Wanted {
         !self.subject.0.is_empty() || !self.hosts.is_empty()
     }
 
-    /// Those of `-hostname` take the place of others.
+    /// Replaces the hosts with those of `-hostname`, if it is given.
     pub(super) fn take_hosts(&mut self, list: &str) {
         if !list.is_empty() {
             self.hosts = list.split(',').map(|host| host.trim().to_string()).collect();
         }
     }
 
-    /// The hosts as certificates name them: names first, then mail addresses, then addresses.
+    /// The hosts as subject alternative names: DNS names, then email addresses, then IP addresses.
     pub(super) fn names(&self) -> Vec<AlternativeName> {
         let mut names: Vec<AlternativeName> = self.hosts.iter().map(|host| name(host)).collect();
         names.sort_by_key(|name| match name {
@@ -81,7 +81,7 @@ impl Wanted {
         names
     }
 
-    /// What the request asks for.
+    /// The extensions that the CSR requests.
     pub(super) fn extensions(&self) -> Vec<Extension> {
         let names = self.names();
         let names =

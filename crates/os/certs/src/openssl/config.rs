@@ -8,7 +8,7 @@ use pki::extension::{AlternativeName, Content, Extension};
 
 use super::text::{EXT_USAGES, KEY_USAGES};
 
-/// What `/etc/ssl/openssl.cnf` says of requests.
+/// The request settings of the default `/etc/ssl/openssl.cnf`.
 pub(super) const DEFAULT: &str = "\
 [ req ]
 default_bits = 2048
@@ -36,7 +36,7 @@ authorityKeyIdentifier=keyid:always,issuer
 basicConstraints = critical,CA:true
 ";
 
-/// A file's sections; what stands before the first is the section `default`.
+/// A file's sections. Settings before the first header are in the section `default`.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Config {
     sections: Vec<(String, Vec<(String, String)>)>,
@@ -104,7 +104,7 @@ impl Config {
         out + rest
     }
 
-    /// The settings of a section; several of one name are one.
+    /// The settings of a section. Sections with the same name are merged.
     pub(super) fn section(&self, name: &str) -> Option<Vec<(&str, &str)>> {
         let mut of_name = self.sections.iter().filter(|(known, _)| known == name).peekable();
         of_name.peek()?;
@@ -136,7 +136,7 @@ fn unquoted(value: &str) -> &str {
     inside('"').or_else(|| inside('\'')).unwrap_or(value)
 }
 
-/// The ids of both keys that a certificate speaks of.
+/// A certificate's subject and authority key IDs.
 pub(super) struct KeyIds {
     pub(super) subject: Vec<u8>,
     pub(super) issuer: Vec<u8>,
@@ -205,7 +205,7 @@ fn content(
         "subjectAltName" => Content::AlternativeNames(alternative_names(config, value)?),
         "subjectKeyIdentifier" => match (value, ids) {
             ("hash", Some(ids)) => Content::SubjectKeyId(ids.subject.clone()),
-            // A request has none yet, and neither has who does not want one.
+            // No key ID for a CSR, or if it is set to `none`.
             ("hash" | "none", _) => return Ok(None),
             _ => return wrong(),
         },
@@ -266,7 +266,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn values_know_variables_quotes_and_comments() {
+    fn values_support_variables_quotes_and_comments() {
         let env = BTreeMap::from([("SAN".to_string(), "DNS:b".to_string())]);
         let text = "dir = /etc\n[ a ] # one\nx = $dir/ca \\\n  more\ny = \"q # r\" # not this\n\
                     subjectAltName=${ENV::SAN},DNS:$a::x\n[b]\n[a]\nz=1\n";
@@ -285,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn an_extension_that_is_wrong_says_so() {
+    fn invalid_extensions_are_reported() {
         let config = Config::parse("[n]\nDNS.1=a\nIP.1=::1\n", &BTreeMap::new()).expect("a file");
         let of = |name, value| extensions(&config, &[(name, value)], None);
         for (name, value, wrong) in [

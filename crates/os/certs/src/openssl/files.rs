@@ -1,4 +1,4 @@
-//! Files that openssl reads and writes, with what it says when it cannot.
+//! Reads and writes files, with openssl's error messages.
 
 use pki::{Certificate, PrivateKey, pem};
 use posix::{DENIED, FsError, IS_DIRECTORY, Kind};
@@ -12,7 +12,7 @@ impl Run<'_> {
         format!("40{:010X}:error:{text}\n", 0xb7_0000_0000u64 + u64::from(self.process.proc.pid))
     }
 
-    /// The same for an error of the system, which stands for the `@` of its place.
+    /// An error queue line for a system error, whose text replaces the `@` in `place`.
     fn system_error(&self, error: FsError, place: &str, call: &str) -> String {
         let number = match error {
             DENIED => "8000000D",
@@ -23,7 +23,7 @@ impl Run<'_> {
         self.queued(&format!("{number}:system library:{place}:calling {call}"))
     }
 
-    /// What an option names, or standard input.
+    /// Reads the named file, or standard input if the name is empty.
     async fn bytes(&self, name: &str) -> Result<Vec<u8>, FsError> {
         let mut reader = match name {
             "" => self.process.stdin(),
@@ -32,7 +32,7 @@ impl Run<'_> {
         Ok(reader.all().await)
     }
 
-    /// A file that is opened as such.
+    /// Reads a file, with the errors of `BIO_new_file`.
     pub(super) async fn read(&self, name: &str) -> Outcome<Vec<u8>> {
         let failed = |error| {
             let opened = self.system_error(
@@ -48,7 +48,7 @@ impl Run<'_> {
         self.bytes(name).await.map_err(|error| Stop::Said(failed(error)))
     }
 
-    /// A file from which a key or certificates are loaded.
+    /// Reads a key or certificate file, with the errors of OpenSSL's store loader.
     async fn load(&self, name: &str, what: &str) -> Outcome<Vec<u8>> {
         self.bytes(name).await.map_err(|error| {
             let scheme = self.queued(
@@ -115,7 +115,7 @@ impl Run<'_> {
         }
     }
 
-    /// A private key is its owner's alone.
+    /// Writes a private key. A new file is readable only by its owner.
     pub(super) async fn write_key(&self, text: &str) -> Outcome<()> {
         match self.given.value("out") {
             Some(name) => self.write_to(name, text.as_bytes(), true).await,

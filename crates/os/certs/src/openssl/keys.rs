@@ -1,4 +1,4 @@
-//! Keys: `genrsa`, `ecparam`, `genpkey`, and what looks at them or turns them into another format.
+//! Key commands: `genrsa`, `ecparam` and `genpkey`, and those that print or convert keys.
 
 use pki::{PrivateKey, PublicKey, pem};
 
@@ -6,7 +6,7 @@ use super::Run;
 use super::text::{key_text, numbers};
 use crate::{Outcome, Stop, random};
 
-/// Names of the one curve, and those of others that people know.
+/// Names of the supported curve, and of common unsupported ones.
 const P256: [&str; 3] = ["prime256v1", "P-256", "secp256r1"];
 const OTHER_CURVES: [&str; 8] = [
     "secp224r1",
@@ -18,13 +18,13 @@ const OTHER_CURVES: [&str; 8] = [
     "P-224",
     "brainpoolP256r1",
 ];
-/// The largest key that does not keep people waiting.
+/// The largest RSA key that can be generated without a long wait.
 const RSA_BITS_MAX: usize = 4_096;
 const EC_PARAMETERS: &str =
     "-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n";
 
 impl Run<'_> {
-    /// A new RSA key; with `shows`, the search for its primes is seen.
+    /// Generates an RSA key. With `shows`, prints the progress of the prime search.
     pub(super) async fn new_rsa(&self, bits: usize, shows: bool) -> Outcome<PrivateKey> {
         if bits < 512 {
             return Err("Error setting RSA length\n".to_string().into());

@@ -1,4 +1,4 @@
-//! `openssl`: one program, a command for each first word.
+//! `openssl`: dispatches to its subcommands.
 
 mod config;
 mod files;
@@ -17,16 +17,16 @@ use posix::{Effect, Process, ToolResult};
 use crate::{Outcome, Stop};
 use options::Given;
 
-/// Of Debian 12, whose machine this is.
+/// The version in Debian 12, which the machine mirrors.
 const VERSION: &str = "OpenSSL 3.0.19 27 Jan 2026 (Library: OpenSSL 3.0.19 27 Jan 2026)";
 
-/// Commands of the real one that this one has not.
+/// Commands of the real openssl that are not supported.
 const ABSENT: &str = "asn1parse ca ciphers cmp cms crl crl2pkcs7 dhparam dsa dsaparam enc engine errstr \
     fipsinstall gendsa help info kdf list mac nseq ocsp passwd pkcs12 pkcs7 pkeyparam pkeyutl prime rehash \
     rsautl s_server s_time sess_id smime speed spkac srp storeutl ts base64 aes-128-cbc aes-256-cbc des3 \
     md5 sha1 sha224";
 
-/// What openssl has against a server's chain, for a program that called it by that name or address.
+/// OpenSSL's verification error for a server's chain and host name or address, if there is one.
 pub(crate) fn verdict(
     chain: &[Certificate],
     trusted: &[Certificate],
@@ -40,7 +40,8 @@ pub(crate) fn verdict(
     if let Some(fault) = faults.first() {
         return Some(format!("SSL certificate problem: {}", fault.text));
     }
-    // Other than openssl itself, callers look at the common name only where there are no other names at all.
+    // Unlike the openssl command, clients use the common name only if there are no alternative
+    // names at all.
     let has_names = !leaf.ip_addresses.is_empty() && leaf.verify_host(host).is_err();
     let is_other = has_names || !x509::has_name(leaf, host);
     is_other.then(|| {
@@ -48,12 +49,12 @@ pub(crate) fn verdict(
     })
 }
 
-/// What comes of an option of a command.
+/// How a command handles an option.
 pub(crate) fn effect(command: &str, option: &str) -> Option<Effect> {
     options::table(command)?.effect(option)
 }
 
-/// One command at work.
+/// One invocation of a command.
 struct Run<'a> {
     process: &'a Process,
     /// Its name.
@@ -91,7 +92,7 @@ async fn run(process: &Process) -> Outcome {
     match run.command {
         "version" => {
             let short = VERSION.split(" (").next().unwrap_or(VERSION);
-            // -a and its like say how it was built.
+            // `-a` and similar options, which print build details, are not supported.
             let text = if run.given.has("v") { short } else { VERSION };
             process.out(format!("{text}\n")).await?;
             Ok(0)
@@ -115,7 +116,7 @@ impl Run<'_> {
         Stop::Said(format!("{}: {text}\n", self.command))
     }
 
-    /// What the real one can do and this one cannot.
+    /// The error for an unsupported feature.
     fn absent(&self, what: &str) -> Stop {
         Stop::Said(format!("openssl {}: not in this lab: {what}\n", self.command))
     }

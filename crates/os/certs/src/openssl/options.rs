@@ -1,18 +1,19 @@
-//! openssl's options: one dash, whole words, values in the next one. They end at the first operand.
+//! openssl's options: whole words after one dash, with values in the next argument. Parsing stops
+//! at the first operand.
 
 use pki::Digest;
 use posix::{ByteString, Effect, texts};
 
-/// What a command knows, names between blanks.
+/// A command's options, as space-separated names.
 pub(super) struct Table {
     flags: &'static str,
     values: &'static str,
-    /// What the real one knows beside them.
+    /// Options of the real command that are not supported.
     absent: &'static str,
     /// Any other word may be the name of a digest, or of a cipher.
     digests: bool,
     ciphers: bool,
-    /// The real one has those for the judgement on a chain ([`JUDGEMENT`]).
+    /// The real command also has the chain verification options ([`JUDGEMENT`]).
     judges: bool,
 }
 
@@ -21,7 +22,7 @@ impl Table {
         has(self.flags, name) || has(self.values, name)
     }
 
-    /// What the real one knows and this one does not.
+    /// Whether the option exists in the real command but is not supported.
     fn is_absent(&self, name: &str) -> bool {
         has(self.absent, name) || has(ABSENT, name) || self.judges && has(JUDGEMENT, name)
     }
@@ -36,9 +37,9 @@ fn has(list: &str, name: &str) -> bool {
     list.split_whitespace().any(|known| known == name)
 }
 
-/// Of every command.
+/// Unsupported options common to all commands.
 const ABSENT: &str = "help engine provider provider-path propquery rand writerand";
-/// Of those that judge a chain.
+/// The chain verification options.
 const JUDGEMENT: &str = "policy purpose verify_name verify_depth auth_level attime verify_hostname verify_email \
     verify_ip ignore_critical issuer_checks crl_check crl_check_all policy_check explicit_policy inhibit_any \
     inhibit_map x509_strict extended_crl use_deltas policy_print check_ss_sig trusted_first suiteB_128_only \
@@ -149,7 +150,7 @@ pub(super) struct Given {
     /// In the order in which they were given.
     options: Vec<(String, String)>,
     pub(super) digest: Option<Digest>,
-    /// A name that may be one, and is none.
+    /// An unknown option that is treated as a digest name.
     pub(super) unknown_digest: Option<String>,
     pub(super) operands: Vec<String>,
 }
@@ -189,13 +190,13 @@ impl Given {
                 return Err(format!("openssl {command}: not in this lab: -{name}\n"));
             } else {
                 let what = match table {
-                    // It looks the name up when it signs.
+                    // `x509` looks up the digest only when it signs.
                     Table { digests: true, .. } if command == "x509" => {
                         given.unknown_digest = Some(name.into());
                         continue;
                     }
                     Table { digests: true, .. } => format!("option or message digest: {name}"),
-                    // It alone leaves it at that.
+                    // Only `genrsa` omits the help hint.
                     Table { ciphers: true, .. } if command == "genrsa" => {
                         return Err(format!("{command}: Unknown cipher: {name}\n"));
                     }

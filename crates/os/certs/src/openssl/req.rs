@@ -1,4 +1,4 @@
-//! `openssl req`: requests for certificates, and certificates that their owners sign themselves.
+//! `openssl req`: certificate signing requests and self-signed certificates.
 
 use std::collections::BTreeMap;
 
@@ -25,7 +25,7 @@ If you enter '.', the field will be left blank.
 ";
 
 impl Run<'_> {
-    /// The configuration of an option, or the usual one.
+    /// Loads the configuration file that an option names, or the default.
     pub(super) async fn config(&self, option: &str) -> Outcome<Config> {
         let text = match self.given.value(option) {
             Some(name) => String::from_utf8_lossy(&self.read(name).await?).into_owned(),
@@ -166,7 +166,7 @@ impl Run<'_> {
             let text = "Unable to find 'distinguished_name' in config\n";
             return Err(Stop::Said(text.into()));
         };
-        // Several parts of one kind have numbers in front.
+        // Repeated attributes have a numeric prefix, as in `0.organizationName`.
         let kind = |name: &str| {
             let plain = name.split_once('.').map_or(name, |(_, name)| name);
             find_kind(plain).or(find_kind(name))
@@ -255,7 +255,7 @@ impl Run<'_> {
             .map_err(|why| Stop::Said(format!("{}{}: {why}\n", failed(), self.command)))
     }
 
-    /// Those of `-addext`.
+    /// The extensions given with `-addext`.
     fn added_extensions(&self, config: &Config, ids: Option<&KeyIds>) -> Outcome<Vec<Extension>> {
         let mut settings = Vec::new();
         for word in self.given.all("addext") {
@@ -344,7 +344,7 @@ impl Run<'_> {
         })
     }
 
-    /// Says whose request it is, once its signature is right.
+    /// Verifies a CSR's signature and prints its subject.
     pub(super) async fn greet_request(&self, request: &Request) -> Outcome<()> {
         if request.check_signature().is_err() {
             let text = "Certificate request self-signature did not match the contents\n";
@@ -356,7 +356,7 @@ impl Run<'_> {
     }
 }
 
-/// A certificate with any extension names its own key, too.
+/// Adds a subject key identifier if the certificate has any other extension.
 pub(super) fn with_subject_id(list: &mut Vec<Extension>, ids: &KeyIds) {
     let has_id = |e: &Extension| matches!(e.content(), Some(Content::SubjectKeyId(_)));
     if !list.is_empty() && !list.iter().any(has_id) {
@@ -370,7 +370,7 @@ fn find_kind(name: &str) -> Option<pki::name::Kind> {
         .find(|kind| name.eq_ignore_ascii_case(kind.short) || name.eq_ignore_ascii_case(kind.long))
 }
 
-/// Parts between a sign that no backslash stands before; `\0` only takes the backslashes away.
+/// Splits at each unescaped `at`. With `\0`, only removes the backslashes.
 fn split(text: &str, at: char) -> Vec<String> {
     let mut parts = vec![String::new()];
     let mut letters = text.chars();
@@ -378,7 +378,7 @@ fn split(text: &str, at: char) -> Vec<String> {
         let last = parts.last_mut();
         match (letter, last) {
             ('\\', Some(last)) => {
-                // Whoever splits further needs it still.
+                // Keep the backslash for the next split.
                 if at != '\0' {
                     last.push('\\');
                 }

@@ -1,6 +1,6 @@
-//! `openssl s_client`: who listens at an address, and what a stranger learns from it.
+//! `openssl s_client`: connects to a server and shows its certificates and TLS parameters.
 //!
-//! The lab's connections have no ciphers: what is said of them is what etcd and openssl agree on.
+//! The lab's connections have no ciphers, so it prints those that real etcd and openssl negotiate.
 
 use pki::handshake::ClientConfig;
 use pki::{Certificate, KeyPair, PublicKey, pem};
@@ -58,7 +58,7 @@ impl Run<'_> {
             ..Wanted::default()
         };
         let (chain, mut faults) = judge(leaf, &wanted);
-        // Without an issuer, nobody can check the first signature either.
+        // Without an issuer, the leaf's signature cannot be verified either.
         if faults.first().is_some_and(|fault| fault.number == 20 && fault.depth == 0) {
             let text = "unable to verify the first certificate";
             faults.push(Fault { number: 21, text, depth: 0 });
@@ -74,7 +74,7 @@ impl Run<'_> {
             );
             return Err(Stop::Said(self.queued(&line)));
         }
-        // Whatever is typed would be no request of etcd's: the connection stands until the input ends.
+        // Input would not be a valid etcd request, so discard it and stay connected until it ends.
         process.stdin().all().await;
         process.err("DONE\n").await?;
         Ok(0)

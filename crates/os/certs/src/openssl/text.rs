@@ -106,7 +106,7 @@ pub(super) fn usual_name(name: &Name) -> String {
     name_text(name, "").unwrap_or_default()
 }
 
-/// Bytes in lines of so many.
+/// Hex bytes, `in_line` per line.
 fn dump(bytes: &[u8], in_line: usize, indent: usize) -> String {
     let lines: Vec<String> = bytes
         .chunks(in_line)
@@ -118,7 +118,7 @@ fn dump(bytes: &[u8], in_line: usize, indent: usize) -> String {
     lines.join(":\n") + "\n"
 }
 
-/// A number of any length, which needs a zero where it would look negative.
+/// A big integer, with a leading zero byte if its top bit is set.
 fn dump_number(bytes: &[u8], indent: usize) -> String {
     let zero = if bytes.first().is_some_and(|first| *first >= 0x80) { &[0][..] } else { &[] };
     dump(&[zero, bytes].concat(), 15, indent)
@@ -171,7 +171,7 @@ fn signature(algorithm: Option<Algorithm>, signature: &[u8]) -> String {
     format!("    Signature Algorithm: {name}\n    Signature Value:\n{}", dump(signature, 18, 8))
 }
 
-/// What an extension is called and what it says, in one line.
+/// An extension's name and its value on one line.
 fn extension_parts(extension: &Extension) -> (&'static str, String) {
     let Some(content) = extension.content() else {
         return ("X509v3 extension", "<invalid>".into());

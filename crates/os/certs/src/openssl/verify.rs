@@ -1,4 +1,4 @@
-//! `openssl verify`: chains of certificates, judged in openssl's order and with its numbers.
+//! `openssl verify`: verifies certificate chains, with openssl's order of checks and error codes.
 
 use pki::{Certificate, ExtKeyUsage};
 
@@ -7,7 +7,7 @@ use super::text::usual_name;
 use super::x509::has_name;
 use crate::{Outcome, now_s};
 
-/// A fault, and how far up the chain it is.
+/// A verification error and its depth in the chain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Fault {
     pub(super) number: u32,
@@ -29,7 +29,7 @@ const OTHER_ADDRESS: (u32, &str) = (64, "IP address mismatch");
 /// Certificates in a chain at most.
 const CHAIN_MAX: usize = 32;
 
-/// What is asked of a chain.
+/// The verification parameters.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Wanted<'a> {
     pub(super) trusted: &'a [Certificate],
@@ -40,8 +40,8 @@ pub(super) struct Wanted<'a> {
     pub(super) address: Option<&'a str>,
 }
 
-/// The chain of a certificate as far as it goes, and what is wrong with it. After most faults nothing else
-/// is looked at; times are all told.
+/// Builds the chain as far as possible and returns it with its errors. Most errors stop
+/// verification, but all validity period errors are reported.
 pub(super) fn judge<'a>(
     leaf: &'a Certificate,
     wanted: &Wanted<'a>,
@@ -111,7 +111,7 @@ pub(super) fn judge<'a>(
     (chain, faults)
 }
 
-/// The issuer's key is the one that the certificate speaks of, if it speaks of one.
+/// Whether the issuer's key ID matches the certificate's authority key ID, if both are present.
 fn is_named(certificate: &Certificate, issuer: &Certificate) -> bool {
     let id = certificate.authority_key_id();
     id.is_empty() || issuer.subject_key_id.is_empty() || id == issuer.subject_key_id

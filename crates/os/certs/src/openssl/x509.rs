@@ -55,7 +55,7 @@ impl Run<'_> {
         Ok(status)
     }
 
-    /// What an option wants to see of a certificate.
+    /// The output of one display option for a certificate.
     fn shown(&self, option: &str, certificate: &Certificate) -> Outcome<String> {
         let style = self.given.value("nameopt").unwrap_or_default();
         let name = |name: &pki::name::Name| {
@@ -147,7 +147,8 @@ impl Run<'_> {
             }
         };
         if let Some(config) = &config {
-            // Without a name it is what stands in front, or the section that a setting there names.
+            // Without `-extensions`, use the section that the `extensions` setting names, or else
+            // `default`.
             let section = given.value("extensions").or(config.value("default", "extensions"));
             let section = section.unwrap_or("default");
             list.extend(self.section_extensions(config, Some(section), Some(&ids))?);
@@ -197,7 +198,8 @@ impl Run<'_> {
         Ok(template.sign(&serial, key, self.given.digest.unwrap_or(Digest::Sha256)))
     }
 
-    /// The number after that of the authority's serial file, which is made if it is wanted.
+    /// Increments the CA's serial file, creating it if requested, and returns the new serial
+    /// number.
     async fn next_serial(&self) -> Outcome<Vec<u8>> {
         let given = &self.given;
         let authority = given.value("CA").unwrap_or_default();
@@ -218,7 +220,7 @@ impl Run<'_> {
                     .ok_or_else(|| Stop::Said(format!("Unable to load number from {name}\n")))?
             }
             Err(NOT_FOUND) if given.has("CAcreateserial") => random_serial(self.process),
-            // Then nobody counts.
+            // Without a serial file, use a random number.
             Err(NOT_FOUND) if given.value("CAserial").is_none() => {
                 return Ok(random_serial(self.process));
             }
@@ -235,7 +237,7 @@ impl Run<'_> {
     }
 }
 
-/// As openssl compares them: the common name counts where no names of hosts are.
+/// Matches a host as openssl does, using the common name only if there are no DNS names.
 pub(super) fn has_name(certificate: &Certificate, wanted: &str) -> bool {
     let is_common = certificate.dns_names.is_empty()
         && wanted.parse::<core::net::IpAddr>().is_err()

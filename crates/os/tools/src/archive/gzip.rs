@@ -15,7 +15,7 @@ pub(crate) const GZIP: Options = Options::new(&[
     flag('d', "decompress"),
     flag('f', "force"),
     flag('k', "keep"),
-    // How hard it tries changes little here, and no name is kept.
+    // The compression level is fixed, and file names are not stored.
     flag('n', "no-name").idle(),
     flag('N', "name").idle(),
     flag('q', "quiet").idle(),

@@ -1,7 +1,7 @@
 //! `tar` and `gzip`.
 //!
-//! `tar` packs, lists and unpacks, plain or through gzip. Left out: other ways to compress, appending,
-//! comparing, patterns, and links.
+//! `tar` creates, lists and extracts archives, plain or gzipped. Left out: other compression
+//! formats, appending, comparing, patterns and links.
 
 pub(crate) mod gzip;
 
@@ -10,7 +10,7 @@ use posix::{ByteString, Kind, Options, Process, ToolResult, User, flag, format_d
 
 const STRIP: char = '\u{1}';
 const NEW_MODES: char = '\u{2}';
-/// What nobody but the owner may do to a new file.
+/// The default umask: only the owner may write.
 const UMASK: u32 = 0o022;
 
 pub(crate) const TAR: Options = Options::new(&[
@@ -27,7 +27,8 @@ pub(crate) const TAR: Options = Options::new(&[
     flag('k', "keep-old-files"),
     flag('m', "touch"),
     flag(NEW_MODES, "no-same-permissions").long_only(),
-    // Modes are kept, and whoever unpacks owns what comes, unless it is root.
+    // Modes are preserved. Extracted files belong to the current user, except that root keeps the
+    // owners.
     flag('p', "preserve-permissions").idle(),
     flag('o', "no-same-owner"),
 ])
@@ -63,7 +64,8 @@ pub(crate) const TAR: Options = Options::new(&[
 )
 .with_status(2);
 
-/// `tar xvzf FILE`: letters without a dash, whose values follow in their order.
+/// Rewrites old-style options, as in `tar xvzf FILE`: letters without a dash, followed by their
+/// values in order.
 fn with_dashes(words: &[ByteString]) -> Vec<ByteString> {
     let Some((first, rest)) = words.split_first().filter(|(first, _)| !first.starts_with(b"-"))
     else {
@@ -255,7 +257,7 @@ async fn unpack(
             process.out(entry.bytes.unwrap_or_default()).await?;
             continue;
         }
-        // Nothing leaves the folder that it is unpacked into.
+        // No entry may escape the target directory.
         let parts = entry.name.split(|byte| *byte == b'/').filter(|part| !part.is_empty());
         let parts: Vec<&[u8]> = parts.skip(strip).collect();
         if parts.is_empty() {
@@ -306,7 +308,7 @@ fn place(
     }
 }
 
-/// What `-tv` says before the name.
+/// The columns that `-tv` prints before the name.
 fn long(entry: &Entry) -> Vec<u8> {
     let signs = (0..9).rev().map(|at| match entry.mode >> at & 1 {
         1 => ['x', 'w', 'r'][at % 3],

@@ -16,7 +16,7 @@ pub(super) const AWK: Options = Options::new(&[
     value('v', "assign"),
     value('f', "file"),
 ])
-// Of mawk and gawk together.
+// The options of both mawk and gawk.
 .without(
     "W b c C d D e E g h i I l L M n N o O p P r s S t V --characters-as-bytes --traditional --copyright \
      --dump-variables --debug --source --exec --gen-pot --include --trace --load --lint --bignum \

@@ -35,7 +35,7 @@ pub(super) enum Expr {
     Index(String, Box<Expr>),
     Field(Box<Expr>),
     Assign(Box<Expr>, Option<&'static str>, Box<Expr>),
-    /// Prefix or postfix, by plus or minus one.
+    /// `++` or `--`, prefix or postfix.
     Step {
         target: Box<Expr>,
         by: f64,
@@ -351,7 +351,7 @@ impl Parser {
             }
             return found;
         }
-        // Two values side by side are joined.
+        // Adjacent values are concatenated.
         let value = self.peek().is_some_and(|c| c.is_ascii_alphanumeric() || "\"$(_.!".contains(c));
         (value && !self.starts("!=")).then_some(("", 6))
     }
@@ -435,7 +435,7 @@ impl Parser {
                 if list.len() > 1 {
                     return Ok(Expr::Call(String::new(), list));
                 }
-                // A grouped value is no assignment's target and no regex to match alone.
+                // A parenthesised value is neither an assignment target nor a bare regex match.
                 Ok(list.pop().map_or(Expr::Number(0.0), |inner| Expr::Unary('(', inner.into())))
             }
             Some(c) if c.is_ascii_digit() || c == '.' => {

@@ -1,4 +1,4 @@
-//! awk's values and what statements do.
+//! awk's values and interpreter.
 
 use std::collections::BTreeMap;
 use std::future::Future;
@@ -37,7 +37,7 @@ pub(super) struct Awk {
     /// `$0`, `$1` and so on.
     fields: Vec<String>,
     number: f64,
-    /// What was printed and not yet written.
+    /// Buffered output.
     pub(super) out: Vec<u8>,
 }
 
@@ -227,7 +227,7 @@ impl Awk {
                 return self.repeat(condition.as_ref(), step.as_deref(), body, kernel).await;
             }
             Statement::ForIn(name, array, body) => {
-                // In byte order of keys; real awks use a hash order of their own.
+                // Iterate in byte order of the keys. Real awks use an unspecified hash order.
                 let keys: Vec<String> =
                     self.arrays.get(array).map(|a| a.keys().cloned().collect()).unwrap_or_default();
                 for key in keys {
@@ -436,7 +436,7 @@ impl Awk {
         })))
     }
 
-    /// A regex literal as it stands, anything else as text.
+    /// The source of a regex literal, or any other expression evaluated as a string.
     fn pattern(&mut self, expr: &Expr) -> Eval<String> {
         match expr {
             Expr::Regex(text) => Ok(text.clone()),
@@ -596,7 +596,8 @@ fn calculate(op: &str, left: f64, right: f64) -> Eval<f64> {
     })
 }
 
-/// Fields of a text: blanks for a single space, one character as it is, else a regex.
+/// Splits a text into fields: on blanks for a single space, literally for one character, else by
+/// regex.
 fn split(text: &str, separator: &str) -> Vec<String> {
     if text.is_empty() {
         return Vec::new();

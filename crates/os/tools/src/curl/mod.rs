@@ -1,7 +1,8 @@
-//! `curl` against the members' client URLs: `/v2/...`, `/version`, `/health` and whatever else they
-//! serve, with curl 7.88's texts and statuses.
+//! `curl` for the members' client URLs (`/v2/...`, `/version`, `/health` and so on), with the
+//! messages and exit codes of curl 7.88.
 //!
-//! Left out: what `-v` tells of a handshake, forms, cookies, proxies, ranges, globbing of URLs and the progress meter.
+//! Left out: TLS handshake details in `-v`, forms, cookies, proxies, ranges, URL globbing and the
+//! progress meter.
 
 mod options;
 mod tls;
@@ -19,10 +20,10 @@ use proto::http::{Header, METHOD, Request, Response, header};
 use crate::internet;
 use options::Options;
 
-/// Why there is no answer: curl's status and its text.
+/// A failed transfer: curl's exit code and message.
 struct Failure(i32, String);
 
-/// Redirections that `-L` follows.
+/// Maximum number of redirects that `-L` follows.
 const REDIRECTS_MAX: u32 = 50;
 
 /// Parts of a URL.
@@ -70,7 +71,7 @@ impl Url {
         Ok(Url { is_secure: scheme == "https", host: host.to_string(), port, target })
     }
 
-    /// Where a call goes.
+    /// Resolves the URL to an IP address and port.
     fn address(&self, process: &Process) -> Result<String, Failure> {
         match process.kernel.resolve(&self.host) {
             Some(address) => Ok(format!("{address}:{}", self.port)),
@@ -166,7 +167,7 @@ impl Transfer<'_> {
                 },
                 false => Metadata::default(),
             };
-            // What goes on for as long as somebody listens.
+            // These responses stream until the client disconnects.
             let is_watch = request.target.starts_with("/v3") && request.target.ends_with("/watch");
             let streams = is_watch || request.target.contains("stream=true");
             let answer = match streams {
@@ -252,7 +253,7 @@ impl Transfer<'_> {
         })
     }
 
-    /// An answer in pieces: its head first, then what comes is printed as it comes.
+    /// Prints a streamed response: the headers, then each chunk as it arrives.
     async fn stream(
         &self,
         url: &Url,
@@ -320,7 +321,7 @@ impl Transfer<'_> {
         self.process.err(text).await
     }
 
-    /// The head of an answer, where it is wanted.
+    /// Prints the status line and headers, if the options ask for them.
     async fn tell_head(&self, response: &Response) -> Result<(), Exit> {
         let mut lines = vec![format!("HTTP/1.1 {} {}", response.status, reason(response.status))];
         lines.extend(response.headers.iter().map(|h| format!("{}: {}", h.name, h.value)));
@@ -376,12 +377,12 @@ fn broken(url: &Url, end: &CallResult) -> Failure {
             );
             Failure(7, text)
         }
-        // Whoever answers with a gRPC status speaks no HTTP.
+        // A server that replies with a gRPC status does not speak HTTP.
         _ => empty(),
     }
 }
 
-/// The words after a status.
+/// The HTTP reason phrase.
 fn reason(status: u32) -> &'static str {
     match status {
         200 => "OK",

@@ -1,9 +1,10 @@
-//! curl's options. They are in tables of their own: a long name's value is always the next word, and each
-//! option acts as it is read, so that the first mistake is the one that is told.
+//! curl's options. They do not use the shared parser, because a long option's value is always the
+//! next argument and each option is applied as it is read, so that the first error is the one
+//! reported.
 
 use posix::{Process, duration_us};
 
-/// What the words ask for.
+/// The parsed command line.
 #[derive(Default)]
 pub(super) struct Options {
     pub(super) urls: Vec<String>,
@@ -28,7 +29,7 @@ pub(super) struct Options {
     pub(super) ca: String,
     pub(super) cert: String,
     pub(super) key: String,
-    /// Any server will do.
+    /// `-k`: do not verify the server's certificate.
     pub(super) insecure: bool,
 }
 
@@ -85,7 +86,7 @@ const FLAGS: &str = "OiIsSfvLGkN#g46";
 const VALUED: &str = "XdHowumAE";
 
 impl Options {
-    /// The error is what curl says, without its name.
+    /// Parses the arguments. The error is curl's message without the `curl:` prefix.
     pub(super) async fn parse(process: &Process) -> Result<Options, String> {
         let mut options = Options::default();
         let words = process.texts();

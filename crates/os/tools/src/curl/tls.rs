@@ -1,4 +1,5 @@
-//! curl's side of a TLS connection, with the texts of its build with openssl. The machine itself trusts nobody.
+//! curl's TLS client, with the messages of its OpenSSL build. The machine has no system CA
+//! certificates.
 
 use certs::{ConnectError, greet};
 use pki::handshake::ClientConfig;
@@ -10,7 +11,7 @@ use super::options::Options;
 
 const OPENSSL: &str = "OpenSSL/3.0.19";
 
-/// Connects to `address`, which is to be the host of that name, for calls with the number that it gives.
+/// Connects to `address` and verifies it as `host`. Returns the session ID to use for calls.
 pub(super) async fn session(
     process: &Process,
     options: &Options,

@@ -1,6 +1,6 @@
-//! `--config-file`: YAML with the names of the flags, and two blocks for certificates (`embed.configYAML`).
-//! A key that etcd does not know it passes over, and so does this. Left out: anchors, and the block
-//! `discovery-config`.
+//! `--config-file`: YAML keyed by flag names, plus two blocks of TLS settings (`embed.configYAML`).
+//!
+//! Unknown keys are ignored, as in etcd. Left out: anchors and the `discovery-config` block.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,7 @@ use super::values::{Kind, urls};
 
 type Values = BTreeMap<String, String>;
 
-/// A value as JSON would have it.
+/// A YAML value, typed as after conversion to JSON.
 #[derive(Clone, Debug, PartialEq)]
 enum Node {
     Null,
@@ -50,7 +50,7 @@ impl Node {
     }
 }
 
-/// The flags that a file gives.
+/// Parses a configuration file into flag values.
 pub(super) fn read(profile: Profile, bytes: &[u8]) -> Result<Values, FlagError> {
     let text = String::from_utf8_lossy(bytes);
     let node = parse(&text)
@@ -82,13 +82,13 @@ pub(super) fn read(profile: Profile, bytes: &[u8]) -> Result<Values, FlagError> 
 
 fn check_urls(values: &Values, name: &str) -> Result<(), FlagError> {
     let Some(text) = values.get(name).filter(|text| !text.is_empty()) else { return Ok(()) };
-    // The third name is etcd's mistake.
+    // etcd's message names the wrong flag for `advertise-client-urls`.
     let told = if name == "advertise-client-urls" { "advertise-peer-urls" } else { name };
     let said = |why| FlagError::Plain(format!("unexpected error setting up {told}: {why}\n"));
     urls(text).map(drop).map_err(said)
 }
 
-/// A block of certificates: its names are those of the flags, but for a few.
+/// Reads a block of TLS settings. Most of its keys are named after the flags.
 fn add_security(
     profile: Profile,
     values: &mut Values,
@@ -148,7 +148,7 @@ fn go_type(kind: Kind) -> &'static str {
     }
 }
 
-/// The field of Go's struct; from 3.6 on with the struct within that has it.
+/// The name of the Go struct field in error messages. From 3.6 it includes the embedded struct.
 fn field(profile: Profile, key: &str) -> String {
     let is_text = key.ends_with("-urls")
         || key.contains("-transport-security")
@@ -178,8 +178,8 @@ fn parse(text: &str) -> Result<Node, String> {
             Some(Ok((event, _))) => Ok(Some(event)),
             Some(Err(error)) => {
                 let why = error.info().rsplit(", ").next().unwrap_or_default();
-                // go-yaml counts lines from nothing, one more where the scanner stumbled, and never names
-                // the first.
+                // go-yaml counts lines from 0, adds 1 for scanner errors, and omits the number for
+                // the first line.
                 let line = error.marker().line().saturating_sub(1);
                 let scanned = usize::from(!error.info().starts_with("while parsing"));
                 Err(match line {
@@ -225,7 +225,7 @@ fn parse(text: &str) -> Result<Node, String> {
     }
 }
 
-/// Digits, with a sign before them and a point and an exponent in them or not.
+/// Whether the text is a decimal number with an optional sign, point and exponent.
 fn is_number(text: &str) -> bool {
     let unsigned = text.strip_prefix(['-', '+']).unwrap_or(text);
     let (digits, exponent) = unsigned.split_once(['e', 'E']).unwrap_or((unsigned, "0"));
@@ -249,7 +249,7 @@ mod tests {
         }
     }
 
-    /// As 3.4.23 answers to the same files.
+    /// The expected results are those of etcd 3.4.23 for the same files.
     #[test]
     fn files_are_read_as_etcd_reads_them() {
         let json = "error unmarshaling JSON: while decoding JSON: json: cannot unmarshal";

@@ -1,5 +1,5 @@
-//! What etcd does with its data directory before it runs: it looks what lies there (`identifyDataDirOrDie`), and
-//! whether it may write there (`fileutil.TouchDirAll`).
+//! etcd's start-up checks of its data directory: the contents (`identifyDataDirOrDie`) and write
+//! access (`fileutil.TouchDirAll`).
 
 use golang::quote::log_string as json_string;
 use posix::{ByteString, Exit, FsError, Kind, Process, READ, RUN, WRITE, path};
@@ -8,13 +8,13 @@ use proto::Profile;
 use super::log::{Log, Place, TRACE};
 use crate::go_files::go_error;
 
-/// As etcd makes its directories: nobody else may look.
+/// etcd creates its directories with access for the owner only.
 const DIRECTORY_MODE: u32 = 0o700;
-/// What may lie in a data directory.
+/// The entries that etcd expects in a data directory.
 const KNOWN: [&str; 2] = ["member", "proxy"];
 
-/// Looks into a data directory, if it is there, and warns of what does not belong there. False where it cannot
-/// look: then etcd has said why, and ends.
+/// Lists the data directory, if it exists, and warns about unexpected entries. If it cannot be
+/// listed, logs the fatal error and returns false.
 pub(super) async fn look(process: &Process, log: &Log<'_>, dir: &str) -> Result<bool, Exit> {
     let (files, full) = (process.files(), process.path(dir));
     let error = match files.node(&full) {
@@ -64,7 +64,7 @@ impl Log<'_> {
         self.zap(("warn", false), &place, "found invalid file under data directory", &fields).await
     }
 
-    /// Why it cannot write where it must.
+    /// Logs why a directory is not writable.
     pub(super) async fn unusable(&self, error: &Unusable) -> Result<(), Exit> {
         let Unusable::Snapshots(path) = error else {
             let Unusable::Directory(text) = error else { return Ok(()) };
@@ -87,11 +87,11 @@ impl Log<'_> {
 
 pub(super) enum Unusable {
     Directory(String),
-    /// Up to 3.5 the directory inside is touched last.
+    /// Up to 3.5, the snapshot directory is checked last.
     Snapshots(String),
 }
 
-/// Makes the data directory; which of its parents, or itself, was the first to be made.
+/// Creates the data directory. Returns the outermost directory that it had to create.
 pub(super) fn make(process: &Process, dir: &[u8]) -> Result<Option<ByteString>, Unusable> {
     let files = process.files();
     let missing = path::ancestors(dir).chain([dir]).filter(|path| !files.exists(path));

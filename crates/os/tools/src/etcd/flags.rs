@@ -1,4 +1,4 @@
-//! What the flags of `etcd` say, checked as etcd checks its configuration and in its order
+//! The configuration from `etcd`'s flags, validated with etcd's checks in etcd's order
 //! (`embed.Config.Validate`).
 
 use std::collections::BTreeMap;
@@ -14,26 +14,26 @@ use super::table;
 use super::tls::TlsFlags;
 use super::values::{duration_us, gates, parse_integer, urls};
 
-/// What the flags of one `etcd` say, with etcd's defaults for the others.
+/// The flag values of one `etcd` process, with etcd's defaults for the rest.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EtcdFlags {
     pub name: String,
     /// `NAME.etcd` if it was not given.
     pub data_dir: String,
-    /// Empty for the data directory's own.
+    /// Empty if the WAL is in the data directory.
     pub wal_dir: String,
     pub listen_client_urls: Vec<String>,
     pub advertise_client_urls: Vec<String>,
     pub listen_peer_urls: Vec<String>,
     pub listen_metrics_urls: Vec<String>,
     pub initial_advertise_peer_urls: Vec<String>,
-    /// Names and peer URLs in the order given; a name may stand there more than once. The error is
-    /// etcd's, which looks at it only before the first start.
+    /// Names and peer URLs in the order given; a name may appear more than once. An error is
+    /// deferred, because etcd reads this flag only on a member's first start.
     pub initial_cluster: Result<Vec<(String, String)>, String>,
     /// `--initial-cluster-state existing`: join, instead of making a new cluster.
     pub existing: bool,
     pub initial_cluster_token: String,
-    /// Zero or less: etcd's default of 2 GiB, or no limit (X5).
+    /// Zero means etcd's default of 2 GiB; a negative value means no limit.
     pub quota_backend_bytes: i64,
     /// Entries between two snapshots.
     pub snapshot_count: u64,
@@ -42,16 +42,16 @@ pub struct EtcdFlags {
     pub election_timeout_ms: u64,
     pub initial_election_tick_advance: bool,
     pub max_learners: u64,
-    /// The error is etcd's, which reads it once it listens.
+    /// An error is deferred, because etcd parses these flags only once it is listening.
     pub auto_compaction: Result<AutoCompaction, String>,
-    /// Operations that one transaction may have.
+    /// Maximum number of operations in a transaction.
     pub max_txn_ops: u64,
     pub max_request_bytes: u64,
     /// `simple`, or `jwt,...`.
     pub auth_token: String,
     pub auth_token_ttl_s: u64,
     pub force_new_cluster: bool,
-    /// None: the release's default (X2).
+    /// `None` means the release's default.
     pub pre_vote: Option<bool>,
     pub strict_reconfig_check: bool,
     pub grpc_gateway: bool,
@@ -59,16 +59,16 @@ pub struct EtcdFlags {
     pub lease_checkpoint: bool,
     pub client_tls: TlsFlags,
     pub peer_tls: TlsFlags,
-    /// Microseconds between progress notifications, if set (W12).
+    /// Microseconds between watch progress notifications, if set.
     pub watch_progress_notify_us: Option<u64>,
     pub(super) notes: Vec<Note>,
 }
 
-/// What `--auto-compaction-mode` and `--auto-compaction-retention` say together (K8).
+/// The combination of `--auto-compaction-mode` and `--auto-compaction-retention`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AutoCompaction {
     Off,
-    /// Keep the history of this long.
+    /// Keep the history for this long.
     Periodic {
         retention_us: u64,
     },
@@ -90,8 +90,8 @@ const PEER_URL: &str = "http://localhost:2380";
 const ELECTION_MS_MAX: u64 = 50_000;
 
 impl EtcdFlags {
-    /// Reads the words behind `etcd`, and the environment for what they do not say. `read` gives a
-    /// file, or Go's error.
+    /// Parses `etcd`'s arguments, falling back to environment variables. `read` returns a file's
+    /// contents or Go's error.
     pub fn parse(
         profile: Profile,
         words: &[String],
@@ -215,7 +215,7 @@ fn check(profile: Profile, given: &Given) -> Result<(), FlagError> {
     }
 }
 
-/// Only one thing may say who founds the cluster.
+/// At most one bootstrap or discovery flag may be set.
 fn check_discovery(profile: Profile, given: &Given) -> Result<(), FlagError> {
     let ways = ["initial-cluster", "discovery", "discovery-srv", "discovery-endpoints"];
     let is_set = |name: &&str| given.text(name).is_some_and(|text| !text.is_empty());
@@ -273,14 +273,14 @@ fn host(url: &str) -> Option<&str> {
     (!scheme.starts_with("unix")).then_some(host)
 }
 
-/// One listens at an IP address, at `localhost` or at a socket file.
+/// A listen URL must name an IP address, `localhost` or a Unix socket.
 fn listens_at_address(url: &str) -> bool {
     let is_address = |host: &str| host == "localhost" || host.parse::<core::net::IpAddr>().is_ok();
     host(url).is_none_or(is_address)
 }
 
-/// `parseCompactionRetention`: a number is of hours or of revisions; anything else is a time, which the
-/// mode `revision` takes for as many revisions as it has nanoseconds.
+/// `parseCompactionRetention`: a number means hours or revisions, depending on the mode. Anything
+/// else is a duration, whose nanoseconds the `revision` mode uses as a revision count.
 fn auto_compaction(given: &Given) -> Result<AutoCompaction, String> {
     let by_revision = given.text("auto-compaction-mode") == Some("revision");
     let text = match given.text("auto-compaction-retention").unwrap_or_default() {
@@ -304,8 +304,8 @@ fn auto_compaction(given: &Given) -> Result<AutoCompaction, String> {
     })
 }
 
-/// `m1=http://a:1,m2=http://b:2`. Without it this member stands alone; its advertised URLs then count only
-/// with a name of its own.
+/// Parses `m1=http://a:1,m2=http://b:2`. The default is a single-member cluster, which uses the
+/// advertised peer URLs only if the member has a non-default name.
 fn initial_cluster(
     given: &Given,
     name: &str,
@@ -372,7 +372,7 @@ mod tests {
         assert_eq!(default.data_dir, "default.etcd");
         let alone = |name: &str, url: &str| Ok(vec![(name.to_string(), url.to_string())]);
         assert_eq!(default.initial_cluster, alone("default", "http://localhost:2380"));
-        // The mistake of many: the advertised URL counts only with a name.
+        // A common mistake: the advertised URL is used only if `--name` is set too.
         let elsewhere = "--initial-advertise-peer-urls http://127.0.0.1:1";
         let default = parse(elsewhere).expect("good flags").initial_cluster;
         assert_eq!(default, alone("default", "http://localhost:2380"));
@@ -426,7 +426,7 @@ mod tests {
     }
 
     #[test]
-    fn variables_stand_in_and_beside_a_flag_they_are_fatal_since_3_4() {
+    fn variables_set_flags_and_a_conflict_is_fatal_since_3_4() {
         let env = [("ETCD_NAME", "variable"), ("ETCD_SNAPSHOT_COUNT", "7"), ("ETCD_NOSUCH", "1")];
         let flags = parse_in(Profile::V3_5, "", &env).expect("good");
         assert_eq!((flags.name.as_str(), flags.snapshot_count), ("variable", 7));
@@ -438,7 +438,7 @@ mod tests {
     }
 
     #[test]
-    fn a_configuration_file_counts_alone() {
+    fn a_configuration_file_overrides_all_flags_and_variables() {
         let env = [("ETCD_CONFIG_FILE", "there.yml"), ("ETCD_SNAPSHOT_COUNT", "7")];
         let flags = parse_in(Profile::V3_6, "--name flag", &env).expect("good");
         assert_eq!((flags.name.as_str(), flags.snapshot_count), ("file", 0));

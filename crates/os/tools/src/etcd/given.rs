@@ -1,5 +1,6 @@
-//! Flags as they were given: on the command line as Go's flag package reads them, in variables
-//! (`pkg/flags`), or in a configuration file, which then counts alone (`etcdmain/config.go`).
+//! Raw flag values: from the command line as Go's flag package parses it, from environment
+//! variables (`pkg/flags`), or from a configuration file, which replaces both
+//! (`etcdmain/config.go`).
 
 use std::collections::BTreeMap;
 
@@ -10,7 +11,7 @@ use super::log::Note;
 use super::table::{self, Effect};
 use super::values::{Kind, parse_bool};
 
-/// Why no member came of the words.
+/// Why the arguments do not start a member.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FlagError {
     /// `-h` or `--help`: not an error.
@@ -19,15 +20,15 @@ pub enum FlagError {
     Version,
     /// A flag that is not known or a value that cannot be read: the line that Go prints.
     Syntax(String),
-    /// Values that do not fit together: etcd's text.
+    /// An invalid configuration, with etcd's message.
     Config(String),
-    /// The same, before etcd has looked how it is to log.
+    /// An invalid configuration, detected before etcd has set up its logger.
     Early(String),
-    /// Nobody is told where clients find it.
+    /// `--advertise-client-urls` is required but missing.
     Unadvertised,
     /// A variable for a flag that is on the command line too.
     Shadowed(String),
-    /// What goes to standard error as it is.
+    /// A message to print unchanged on standard error.
     Plain(String),
     /// A part of etcd that the lab does not have.
     Absent(String),
@@ -37,12 +38,13 @@ pub enum FlagError {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Given {
     values: BTreeMap<String, String>,
-    /// What is to be said of them in the log.
+    /// Messages to log about the flags.
     pub(super) notes: Vec<Note>,
 }
 
 impl Given {
-    /// Reads the words behind `etcd`, or what stands in for them. `read` gives a file.
+    /// Reads `etcd`'s arguments, then the environment or the configuration file. `read` loads a
+    /// file.
     pub(super) fn read(
         profile: Profile,
         words: &[String],
@@ -55,7 +57,7 @@ impl Given {
             return Err(FlagError::Version);
         }
         let file = given.values.get("config-file").cloned();
-        // Before 3.4 the variable is one like any other, and comes too late.
+        // Before 3.4 this variable is read with all the others, too late to have an effect.
         let variable = env.get("ETCD_CONFIG_FILE").filter(|_| profile >= Profile::V3_4);
         match file.or_else(|| variable.cloned()).filter(|path| !path.is_empty()) {
             Some(path) => {
@@ -68,7 +70,7 @@ impl Given {
         Ok(given)
     }
 
-    /// Takes words apart as Go's flag package does.
+    /// Parses arguments as Go's flag package does.
     fn add_words(&mut self, profile: Profile, words: &[String]) -> Result<(), FlagError> {
         let syntax = |text: String| Err(FlagError::Syntax(text));
         if let Some(name @ ("gateway" | "grpc-proxy")) = words.first().map(String::as_str) {
@@ -119,7 +121,8 @@ impl Given {
         Ok(())
     }
 
-    /// Variables stand in for flags that were not given. One for a flag that was is fatal from 3.4 on.
+    /// Reads flags from `ETCD_*` variables. From 3.4, setting both a flag and its variable is
+    /// fatal.
     fn add_variables(
         &mut self,
         profile: Profile,
@@ -153,7 +156,7 @@ impl Given {
         }
     }
 
-    /// What was asked for and is not in the lab is named once.
+    /// Adds one note that lists all unsupported flags in use.
     fn note_absent(&mut self, profile: Profile) {
         let asks = |(name, value): &(&String, &String)| {
             let flag = table::find(profile, name);

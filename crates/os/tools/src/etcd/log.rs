@@ -1,9 +1,10 @@
-//! What `etcd` says of itself on standard error: capnslog's lines up to 3.4, zap's JSON from 3.5 on. The
-//! numbers are those of the lines in `etcdmain/etcd.go`, `embed/etcd.go` and `pkg/flags/flag.go` of each
-//! release, for they show.
+//! `etcd`'s log on standard error: capnslog lines up to 3.4, zap JSON from 3.5.
 //!
-//! Of what a member logs while it runs there are its roles and where it serves. Left out: the rest, and
-//! `--logger=zap` of 3.4.
+//! zap prints the caller, so the numbers here are line numbers in each release's
+//! `etcdmain/etcd.go`, `embed/etcd.go` and `pkg/flags/flag.go`.
+//!
+//! A running member logs only its role changes, its serving addresses and problems with peers.
+//! Other messages and `--logger=zap` in 3.4 are left out.
 
 use actor::{MemberNews, Question, Stranger, UnfitVersion};
 use frame::Role;
@@ -13,10 +14,10 @@ use golang::zap::{Fields, json_line};
 use posix::{Exit, Process, format_date};
 use proto::Profile;
 
-/// Something worth a line before the member starts.
+/// A message to log before the member starts.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Note {
-    /// A flag of the first etcd.
+    /// An obsolete flag from early etcd.
     Ignored(String),
     Used {
         variable: String,
@@ -24,7 +25,7 @@ pub(super) enum Note {
     },
     /// A variable whose flag was given too.
     Shadowed(String),
-    /// `NAME=value` of a variable that stands for no flag.
+    /// `NAME=value` of a variable that matches no flag.
     Unknown(String),
     /// Flags that the lab takes without effect.
     Absent(Vec<String>),
@@ -41,7 +42,7 @@ pub(super) struct Log<'p> {
     process: &'p Process,
 }
 
-/// What zap adds to fatal lines.
+/// The stack trace that zap adds to fatal messages.
 pub(super) const TRACE: &str = "go.etcd.io/etcd/server/v3/etcdmain.Main";
 
 impl<'p> Log<'p> {
@@ -71,7 +72,8 @@ impl<'p> Log<'p> {
         self.process.err(format!("{time} {level} | {package}: {text}\n")).await
     }
 
-    /// `early` is before 3.5 has set its logger up, which then writes the time as a number.
+    /// Logs a zap line. `early` means before 3.5 has set up its logger, when the time is printed as
+    /// a number.
     pub(super) async fn zap(
         &self,
         (level, early): (&str, bool),
@@ -92,7 +94,7 @@ impl<'p> Log<'p> {
         }
     }
 
-    /// What 3.4 says before anything else.
+    /// Prints the deprecation warning that 3.4 starts with.
     pub(super) async fn greet(&self) -> Result<(), Exit> {
         if self.profile() != Profile::V3_4 {
             return Ok(());
@@ -149,7 +151,7 @@ impl<'p> Log<'p> {
         }
     }
 
-    /// A configuration that does not hold together.
+    /// Logs an invalid configuration.
     pub(super) async fn unfit(&self, text: &str, early: bool) -> Result<(), Exit> {
         if self.is_old() {
             let text = format!("error verifying flags, {text}. See 'etcd --help'.");
@@ -160,7 +162,7 @@ impl<'p> Log<'p> {
         self.zap(("warn", early), &place, "failed to verify flags", &fields).await
     }
 
-    /// The same where `--advertise-client-urls` is missing, with a hint.
+    /// Logs that `--advertise-client-urls` is missing, with a hint.
     pub(super) async fn unadvertised(&self) -> Result<(), Exit> {
         let text =
             "--advertise-client-urls is required when --listen-client-urls is set explicitly";
@@ -175,7 +177,7 @@ impl<'p> Log<'p> {
         self.zap(("warn", false), &place, "advertise client URLs are not set", &fields).await
     }
 
-    /// A variable and a flag for one thing.
+    /// Logs that both a flag and its environment variable are set.
     pub(super) async fn shadowed(&self, variable: &str) -> Result<(), Exit> {
         let why = "is shadowed by corresponding command-line flag (either unset environment variable or \
                    disable flag)";
@@ -186,7 +188,7 @@ impl<'p> Log<'p> {
         let place = format!("flags/flag.go:{}", self.line([85, 86, 86]));
         let fields =
             [("environment-variable", json_string(variable)), ("stacktrace", json_string(TRACE))];
-        // The second bracket is etcd's.
+        // The unbalanced parenthesis is in etcd's message.
         let text = format!("conflicting environment variable {why})");
         self.zap(("fatal", true), &place, &text, &fields).await
     }
@@ -201,7 +203,7 @@ impl<'p> Log<'p> {
         self.zap(("info", false), &place, "starting an etcd server", &fields).await
     }
 
-    /// Why it did not come to run, or to go on.
+    /// Logs the error that stopped the member or kept it from starting.
     pub(super) async fn fatal(&self, place: Place, text: &str) -> Result<(), Exit> {
         if let Some((_, version)) = text.split_once("determined cluster version: ") {
             return self.too_old(text, version.trim_end_matches([')', '.'])).await;
@@ -217,7 +219,7 @@ impl<'p> Log<'p> {
         self.zap(("fatal", false), &format!("etcdmain/etcd.go:{line}"), what, &fields).await
     }
 
-    /// Why there is no cluster for it; 3.5 says less where its directory is not new.
+    /// Logs a bootstrap failure. 3.5 omits its warning unless the data directory is new.
     pub(super) async fn unfounded(&self, text: &str, is_new: bool) -> Result<(), Exit> {
         let fields = [("error", json_string(text)), ("stacktrace", json_string(TRACE))];
         // Warnings have no trace.
@@ -256,7 +258,7 @@ impl<'p> Log<'p> {
         self.zap((level, false), place, text, &fields).await
     }
 
-    /// Somebody else has the lock on the database.
+    /// Logs that another process holds the database lock.
     pub(super) async fn locked(&self, db: &str) -> Result<(), Exit> {
         if self.is_old() {
             let text = format!(
@@ -271,7 +273,7 @@ impl<'p> Log<'p> {
         self.zap(("info", false), &place, text, &fields).await
     }
 
-    /// Raft's own words, which 3.4 writes without a package.
+    /// Logs raft's role change. 3.4 prints it without a package name.
     pub(super) async fn role(&self, id: u64, role: Role, term: u64) -> Result<(), Exit> {
         let role = match role {
             Role::Leader => "leader",
@@ -290,7 +292,7 @@ impl<'p> Log<'p> {
         self.process.err(json_line("info", &time, by, &text, &[])).await
     }
 
-    /// It takes requests of clients.
+    /// Logs that the member is ready to serve clients.
     pub(super) async fn ready(
         &self,
         serving: &Serving,
@@ -359,7 +361,7 @@ impl<'p> Log<'p> {
         Ok(())
     }
 
-    /// What stands between a member and another.
+    /// Logs a problem between the member and a peer.
     pub(super) async fn peers(&self, news: &MemberNews) -> Result<(), Exit> {
         match news {
             MemberNews::Unreachable { peer, error } => self.unreachable(*peer, error).await,
@@ -377,7 +379,7 @@ impl<'p> Log<'p> {
         }
     }
 
-    /// A peer did not say who is in the cluster, or what it is.
+    /// Logs a failed request to a peer for the member list, version or downgrade status.
     async fn unanswered(
         &self,
         (question, peer): (Question, u64),
@@ -427,7 +429,7 @@ impl<'p> Log<'p> {
         self.zap(("warn", false), &place(all), text, &[peer, error]).await
     }
 
-    /// The cluster that it wants to join has a version that it cannot have.
+    /// Logs that the version of the cluster to join is incompatible.
     async fn unfit_version(&self, peer: u64, version: &UnfitVersion) -> Result<(), Exit> {
         let UnfitVersion { cluster, from, to, is_too_high } = version;
         if self.is_old() {
@@ -460,7 +462,7 @@ impl<'p> Log<'p> {
         self.zap(("warn", false), &place, &text, &fields).await
     }
 
-    /// An error of a handshake, with what newer versions of Go put in front.
+    /// A handshake error, with the prefix that newer Go versions add.
     fn go_error(&self, error: &str) -> String {
         match self.profile() >= Profile::V3_6 && error.starts_with("x509:") {
             true => format!("tls: failed to verify certificate: {error}"),
@@ -575,7 +577,7 @@ impl<'p> Log<'p> {
         self.zap(("warn", false), &place, "request cluster ID mismatch", &fields).await
     }
 
-    /// The last words of one that is no member any more.
+    /// Logs that the member was removed from the cluster.
     pub(super) async fn removed(&self) -> Result<(), Exit> {
         let why = "the member has been permanently removed from the cluster";
         let hint = "data-dir used by this member must be removed";
@@ -590,7 +592,7 @@ impl<'p> Log<'p> {
         self.zap(("warn", false), &place(line + 1), hint, &[]).await
     }
 
-    /// The last words of one that ends in good order.
+    /// Logs a graceful shutdown.
     pub(super) async fn closed(&self, closed: &Closed) -> Result<(), Exit> {
         if self.is_old() {
             let text = match closed.is_alone {
@@ -614,14 +616,14 @@ impl<'p> Log<'p> {
     }
 }
 
-/// Where a member is to be found.
+/// A member's name and client addresses.
 pub(super) struct Serving {
     pub(super) name: String,
     pub(super) advertised: Vec<String>,
     pub(super) listens: Vec<String>,
 }
 
-/// What a member says of itself at its end.
+/// The details that a member logs at shutdown.
 pub(super) struct Closed {
     pub(super) name: String,
     /// As it was given.

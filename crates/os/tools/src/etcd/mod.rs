@@ -1,10 +1,11 @@
-//! `etcd` as a program: its flags, and the start of a member from them (`etcdmain`, `embed`).
+//! The `etcd` program: parses flags and starts a member (`etcdmain`, `embed`).
 //!
-//! `given` reads flags, variables and the configuration file, `flags` checks them as etcd does and in its
-//! order, `table` knows every flag of every release, `log` has what etcd says of itself. A wrong flag ends
-//! with status 2, a wrong configuration with 1. What shows only when the member listens or finds no log
-//! goes along with its start ([`actor::Flaws`]). Left out: `gateway`, `grpc-proxy`, discovery, sockets
-//! that are files, and the long text of `--help`.
+//! `given` reads flags, variables and the configuration file, `flags` validates them as etcd does,
+//! `table` lists every flag of every release, and `log` writes etcd's log. An invalid flag exits
+//! with status 2, an invalid configuration with 1. Errors that etcd detects only once it listens or
+//! finds no WAL are passed to the member as [`actor::Flaws`].
+//!
+//! Left out: `gateway`, `grpc-proxy`, discovery, Unix sockets and the full `--help` text.
 
 mod config_file;
 mod directory;
@@ -30,7 +31,7 @@ use crate::go_files::GoFiles;
 use log::{Closed, Log, Place, Serving};
 use tls::Listener;
 
-/// After how long etcd says that it waits for the lock on its database.
+/// How long etcd waits for the database lock before logging that it is waiting.
 const LOCK_PATIENCE_US: u64 = 10_000_000;
 
 pub(super) async fn etcd(process: Process) -> ToolResult {
@@ -58,8 +59,8 @@ pub(super) async fn etcd(process: Process) -> ToolResult {
     }
 }
 
-/// Runs the member that the flags describe, to its end. SIGTERM and Ctrl-C stop it in good order,
-/// and then end the process as the signal would have.
+/// Runs the member until it exits. SIGTERM and Ctrl-C shut it down gracefully, and the process then
+/// dies of that signal.
 async fn start(process: &Process, flags: EtcdFlags) -> ToolResult {
     let log = Log::of(process);
     log.greet().await?;
@@ -122,10 +123,10 @@ async fn start(process: &Process, flags: EtcdFlags) -> ToolResult {
                 process.kernel.data_dir_is_free(&db).await;
                 continue;
             }
-            // Nobody asked it to: it was removed.
+            // It stopped without a signal, so it was removed from the cluster.
             (MemberEnd::Stopped { .. }, None) => log.removed().await.map(|()| 0),
             (MemberEnd::Unbound { reason }, None) => {
-                // It has touched nothing.
+                // etcd fails before it creates the data directory, so undo that.
                 if let Some(made) = made {
                     let _ = process.files().remove_all(&made);
                 }
@@ -143,7 +144,7 @@ async fn start(process: &Process, flags: EtcdFlags) -> ToolResult {
     }
 }
 
-/// The member's end, and the signal that was caught on the way. What it says goes to the log.
+/// Runs the member and logs its events. Returns how it ended and the signal caught, if any.
 async fn run(
     process: &Process,
     start: MemberStart,
@@ -178,7 +179,7 @@ async fn run(
     }
 }
 
-/// The member's flags as its configuration, with what is wrong with them.
+/// Builds the member's configuration from the flags, including deferred errors.
 fn member_start(process: &Process, flags: EtcdFlags) -> MemberStart {
     let profile = process.kernel.profile();
     let mut initial_cluster: Vec<PeerConfig> = Vec::new();
@@ -305,7 +306,7 @@ Usage:
 
 ";
 
-/// With every flag of the release, for those who look one up.
+/// The usage text, listing every flag of the release.
 fn usage(profile: Profile) -> String {
     let flag = |(name, is_switch): (&str, bool)| match is_switch {
         true => format!("  --{name}\n"),

@@ -1,17 +1,16 @@
-//! Every flag of `etcd`, with the releases that have it, as those releases tell when they are asked; and
-//! what comes of it here.
+//! Every flag of `etcd`, the releases that accept it, and how the lab handles it.
 
 use proto::Profile;
 
 use super::values::Kind;
 
-/// What comes of a flag that is given.
+/// How a flag is handled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Effect {
     Obeyed,
-    /// There is nothing in the lab that it could change.
+    /// Accepted, but has no effect in the lab.
     Idle,
-    /// What it asks for is not in the lab, which the member says when it starts.
+    /// Not supported. The member logs this when it starts.
     Absent,
 }
 
@@ -43,7 +42,7 @@ pub(super) fn all() -> impl Iterator<Item = Flag> {
     FLAGS.iter().copied().map(flag)
 }
 
-/// Flags of the first etcd, which all releases take and none looks at.
+/// Obsolete flags from early etcd, which all releases accept and ignore.
 pub(super) const IGNORED: [&str; 13] = [
     "cluster-active-size",
     "cluster-remove-delay",
@@ -223,8 +222,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_release_has_the_flags_that_it_tells_of() {
-        // `fs.*Var` in `etcdmain/config.go` and `embed/config.go` of each, and what a real one takes.
+    fn each_release_has_as_many_flags_as_upstream() {
+        // The counts come from `fs.*Var` in each release's `etcdmain/config.go` and
+        // `embed/config.go`, and from the flags that real binaries accept.
         let count = |profile| all().filter(|flag| flag.is_in(profile)).count();
         assert_eq!(Profile::ALL.map(count), [68, 85, 101, 138, 113]);
         let names: Vec<&str> = all().map(|flag| flag.name).collect();

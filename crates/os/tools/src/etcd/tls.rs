@@ -1,8 +1,9 @@
-//! etcd's TLS flags: the files that they name, read and checked when the process starts
-//! (`embed/etcd.go`, `pkg/transport/listener.go`), with etcd's start-up errors.
+//! etcd's TLS flags. The files are loaded and validated at start-up, with etcd's errors
+//! (`embed/etcd.go`, `pkg/transport/listener.go`).
 //!
-//! What differs: the certificate of `--auto-tls` is made anew at each start and is written nowhere,
-//! and its key is on P-256. Who of the peers lets whom in is the cluster's matter ([`actor::PeerTls`]).
+//! Unlike in etcd, the `--auto-tls` certificate uses a P-256 key, is regenerated at each start and
+//! is not written to disk. Authentication between peers is handled by the cluster
+//! ([`actor::PeerTls`]).
 
 use ::etcdctl::Files;
 use actor::PeerTls;
@@ -16,10 +17,10 @@ use super::EtcdFlags;
 use super::given::Given;
 use super::log::Log;
 
-/// A year, the life of a certificate that etcd makes itself.
+/// The validity of a self-signed certificate: one year.
 const AUTO_VALID_S: i64 = 365 * 86_400;
 
-/// The TLS flags of one of the two listeners; empty texts were not given.
+/// The TLS flags of the client or peer listener. Empty strings mean unset.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TlsFlags {
     pub cert_file: String,
@@ -32,7 +33,7 @@ pub struct TlsFlags {
 }
 
 impl TlsFlags {
-    /// Takes the flags of the listener for clients out of those that were given.
+    /// The flags of the client listener.
     pub(super) fn of_clients(given: &Given) -> TlsFlags {
         let text = |name: &str| given.text(name).unwrap_or_default().to_string();
         TlsFlags {
@@ -42,7 +43,7 @@ impl TlsFlags {
         }
     }
 
-    /// The same for the listener for peers. Whom it lets in is not looked at.
+    /// The flags of the peer listener. Restrictions on peers' names are not applied.
     pub(super) fn of_peers(given: &Given) -> TlsFlags {
         TlsFlags::named(given, "peer-")
     }
@@ -66,7 +67,7 @@ impl TlsFlags {
         self.cert_file.is_empty() && self.key_file.is_empty()
     }
 
-    /// Reads the files and looks whether they fit together.
+    /// Reads the files and checks that the certificate and key match.
     fn load(&self, files: &dyn Files) -> Result<TlsInfo, String> {
         let (cert, key) = (&self.cert_file, &self.key_file);
         if cert.is_empty() || key.is_empty() {
@@ -89,7 +90,7 @@ impl TlsFlags {
     }
 }
 
-/// Certificates for URLs that are not `https` are left aside, which etcd says.
+/// Logs etcd's warnings for TLS settings on URLs that are not `https`.
 pub(super) async fn warn(log: &Log<'_>, flags: &EtcdFlags) -> Result<(), Exit> {
     let listeners = [
         ("peer", &flags.listen_peer_urls, &flags.peer_tls),
@@ -109,7 +110,7 @@ pub(super) async fn warn(log: &Log<'_>, flags: &EtcdFlags) -> Result<(), Exit> {
 }
 
 impl Log<'_> {
-    /// The files, or `--client-cert-auth`, mean nothing where somebody listens in clear text.
+    /// Warns that the key files, or `--client-cert-auth`, are ignored on a plain HTTP URL.
     async fn unused(&self, (who, url): (&str, &str), auth: bool) -> Result<(), Exit> {
         let is_peer = who == "peer";
         let flag = if is_peer { "--peer-client-cert-auth" } else { "--client-cert-auth" };
@@ -146,14 +147,14 @@ impl Log<'_> {
     }
 }
 
-/// What the member listens for clients with, or why it cannot.
+/// The client listener's TLS configuration, or its error.
 pub(super) enum Listener {
     /// `http`.
     Plain,
     Secure(TlsInfo),
-    /// It does not come to listen; etcd's text.
+    /// Fails before listening, with etcd's message.
     Unbound(String),
-    /// It listens and cannot serve; etcd's text.
+    /// Listens but fails to serve, with etcd's message.
     Unfit(String),
 }
 
@@ -191,7 +192,7 @@ fn check_peers(files: &dyn Files, flags: &EtcdFlags) -> Result<(), String> {
     }
 }
 
-/// What the member brings to connections with its peers; files that do not fit have been told of.
+/// The TLS configuration for peer connections. Invalid files have already been reported.
 pub(super) fn peers(files: &dyn Files, flags: &EtcdFlags) -> Option<Box<PeerTls>> {
     let tls = &flags.peer_tls;
     let listens = flags.listen_peer_urls.iter().any(|url| is_secure(url));
@@ -210,7 +211,7 @@ fn authority(url: &str) -> &str {
     url.split_once("://").map_or(url, |(_, rest)| rest)
 }
 
-/// `transport.SelfCert`: nobody vouches for it, and it asks nobody for a certificate.
+/// `transport.SelfCert`: a self-signed certificate, with no client certificate required.
 fn self_signed(process: &Process, flags: &EtcdFlags) -> TlsInfo {
     let seed = format!("auto-tls {} {} {}", process.kernel.seed(), flags.name, flags.data_dir);
     let key = PrivateKey::from_seed(seed.as_bytes());

@@ -1,9 +1,9 @@
-//! How the values of etcd's flags are read, and what Go says about bad ones.
+//! Parsers for the values of etcd's flags, with Go's error messages.
 
 use golang::url::check_urls;
 use proto::Profile;
 
-/// What a flag takes.
+/// The type of a flag's value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
     Text,
@@ -13,7 +13,7 @@ pub(super) enum Kind {
     /// Go's `int` and `int64`.
     Signed,
     Duration,
-    /// A list of URLs that someone can listen at or dial.
+    /// A list of URLs to listen on or dial.
     Urls,
     /// A list of URLs, or nothing.
     UrlsOrNone,
@@ -21,7 +21,7 @@ pub(super) enum Kind {
     Choice(&'static [&'static str]),
     /// Origins, or `*`.
     Cors,
-    /// A number that strconv reads, with its texts.
+    /// A 32-bit number, with strconv's error messages.
     Streams,
     /// `Name=true,Other=false`.
     Gates,
@@ -29,12 +29,12 @@ pub(super) enum Kind {
 }
 
 impl Kind {
-    /// Whether the flag may stand without a value.
+    /// Whether the flag may be given without a value.
     pub(super) fn is_bool(self) -> bool {
         self == Kind::Bool
     }
 
-    /// Checks a value; the error is the part behind `invalid value "x" for flag -name: `.
+    /// Checks a value. The error is the text after `invalid value "x" for flag -name: `.
     pub(super) fn check(self, profile: Profile, value: &str) -> Result<(), String> {
         match self {
             Kind::Text => Ok(()),
@@ -79,7 +79,7 @@ const GATES: [&str; 9] = [
 ];
 const GATES_3_7: [&str; 2] = ["FastLeaseKeepAlive", "PriorityRequest"];
 
-/// What `--feature-gates` says of each gate (`pkg/featuregate`).
+/// Parses `--feature-gates` (`pkg/featuregate`).
 pub(super) fn gates(profile: Profile, value: &str) -> Result<Vec<(&str, bool)>, String> {
     let mut gates = Vec::new();
     for pair in value.split(',').filter(|pair| !pair.is_empty()) {
@@ -113,15 +113,15 @@ pub(super) fn parse_bool(value: &str) -> Option<bool> {
 fn integer(value: &str, min: i128, max: i128) -> Result<(), String> {
     let number = parse_integer(value).ok_or("parse error")?;
     if number == i128::MIN || !(min..=max).contains(&number) {
-        // A minus sign is no part of Go's unsigned numbers.
+        // Go's unsigned numbers cannot have a sign.
         let unsigned = min == 0 && value.starts_with(['-', '+']);
         return Err(if unsigned { "parse error" } else { "value out of range" }.into());
     }
     Ok(())
 }
 
-/// Go's integers with base 0 (`0x10`, `0b1`, `0o7`, `017`, `1_000` only with a prefix or between
-/// digits); `i128::MIN` for what is larger than any flag takes.
+/// Parses an integer as Go does with base 0: `0x10`, `0b1`, `0o7`, `017`, and underscores after a
+/// prefix or between digits. Returns `i128::MIN` for a value too large for any flag.
 pub(super) fn parse_integer(value: &str) -> Option<i128> {
     let (negative, digits) = match value.strip_prefix('-') {
         Some(rest) => (true, rest),
@@ -152,7 +152,7 @@ pub(super) fn parse_integer(value: &str) -> Option<i128> {
     Some(if negative && number != i128::MIN { -number } else { number })
 }
 
-/// Go's durations (`1h30m`, `100ms`, `0`), in microseconds. Parts below one are cut off.
+/// Parses a Go duration (`1h30m`, `100ms`, `0`), truncated to microseconds.
 pub(super) fn duration_us(value: &str) -> Option<i64> {
     let (negative, mut rest) = match value.strip_prefix('-') {
         Some(rest) => (true, rest),
@@ -195,11 +195,11 @@ pub(super) fn duration_us(value: &str) -> Option<i64> {
     (parts > 0).then_some(if negative { -us } else { us })
 }
 
-/// URLs with commas between them, as etcd takes them for its own addresses.
+/// Parses a comma-separated list of listen or advertise URLs.
 pub(super) fn urls(value: &str) -> Result<Vec<String>, String> {
     let mut urls: Vec<String> = value.split(',').map(|url| url.trim().to_string()).collect();
     check_urls(&urls)?;
-    // Sorted, and each once: ids are made of them.
+    // Sort and deduplicate, because member IDs are derived from these URLs.
     urls.sort();
     urls.dedup();
     Ok(urls)
@@ -254,7 +254,7 @@ mod tests {
         }
 
         #[test]
-        fn numbers_and_durations_come_back(number in any::<i64>(), seconds in 0i64..1_000_000) {
+        fn numbers_and_durations_round_trip(number in any::<i64>(), seconds in 0i64..1_000_000) {
             prop_assert_eq!(parse_integer(&number.to_string()), Some(i128::from(number)));
             prop_assert_eq!(duration_us(&format!("{seconds}s")), Some(seconds * 1_000_000));
         }

@@ -1,10 +1,10 @@
-//! The part of the world outside that the lab has: the places where etcd's releases lie, by their real
-//! addresses.
+//! A simulated internet that has only etcd's release downloads, at their real URLs.
 //!
-//! What an archive holds are the lab's own programs; they name the release that was asked for and behave as
-//! the lab's of that line. An archive for another kind of processor has programs that do not start here.
-//! Left out: releases for other systems, sources and signatures, which answer 404, and every other host, which
-//! has no address here.
+//! The archives contain the lab's programs, which report the requested release and behave like the
+//! lab's version of that minor release. Programs for architectures other than amd64 do not start.
+//!
+//! Releases for other operating systems, sources and signatures return 404. Other hosts do not
+//! resolve.
 
 use bytes::Bytes;
 use posix::ProgramFile;
@@ -15,36 +15,36 @@ use sha2::{Digest, Sha256};
 
 use crate::archive::gzip;
 
-/// An address that is nobody's, for programs that show one.
+/// A reserved documentation address, for programs that print the server's address.
 pub(crate) const SOME_ADDRESS: &str = "192.0.2.1";
 
 const GITHUB: &str = "github.com";
-/// Where GitHub sends whoever wants a file of a release.
+/// The host that GitHub redirects release downloads to.
 const ASSETS: &str = "release-assets.githubusercontent.com";
-/// The other place that etcd's pages name.
+/// The other download host in etcd's documentation.
 const BUCKET: &str = "storage.googleapis.com";
 
 const PROCESSORS: [&str; 4] = ["amd64", "arm64", "ppc64le", "s390x"];
-/// When the lab's archives were made: the beginning of 2026.
+/// The modification time in the archives: the start of 2026.
 const MADE_S: u64 = 1_767_225_600;
 
-/// That host is there.
+/// Whether the host exists in the lab.
 pub(crate) fn knows(host: &str) -> bool {
     [GITHUB, ASSETS, BUCKET].contains(&host)
 }
 
-/// What such a host answers to a GET.
+/// The host's response to a GET request.
 pub(crate) fn get(host: &str, target: &str) -> Response {
     let path = target.split('?').next().unwrap_or_default();
     match host {
         GITHUB => github(path),
-        // Both keep the releases in a folder of that name.
+        // Both other hosts serve the releases under `/etcd/`.
         _ => served(path.strip_prefix("/etcd/")),
     }
 }
 
 fn github(path: &str) -> Response {
-    // The project has moved, and its old place leads to the new one.
+    // The repository has moved, and the old URL redirects to the new one.
     if let Some(rest) = path.strip_prefix("/coreos/etcd/") {
         return moved(301, format!("https://{GITHUB}/etcd-io/etcd/{rest}"));
     }
@@ -109,12 +109,12 @@ fn archive(release: Release, processor: &str) -> Vec<u8> {
     );
     let mut entries = vec![entry("", 0o755, None), entry("README.md", 0o644, Some(read_me.into()))];
     let names = ["etcd", "etcdctl", "etcdutl"];
-    // The third came with 3.5.
+    // etcdutl was added in 3.5.
     let count = if release.profile >= Profile::V3_5 { 3 } else { 2 };
     for name in &names[..count] {
         let mut bytes = ProgramFile { name: (*name).into(), release }.to_bytes();
         if processor != "amd64" {
-            // The processor's number in ELF, which no loader here takes.
+            // Set the ELF machine type to one that the lab cannot run.
             bytes[18] = 0xff;
         }
         entries.push(entry(name, 0o755, Some(bytes)));
@@ -128,7 +128,7 @@ mod tests {
 
     use super::*;
 
-    /// Follows what leads elsewhere.
+    /// Fetches a URL, following redirects.
     fn follow(url: &str) -> Response {
         let (host, target) = url.split_once('/').expect("a path");
         let response = get(host, &format!("/{target}"));
@@ -139,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn both_places_of_the_project_have_its_releases_and_the_sums_fit() {
+    fn old_and_new_urls_serve_releases_with_matching_checksums() {
         let name = "etcd-v3.3.9-linux-amd64.tar.gz";
         let old = follow(&format!("github.com/coreos/etcd/releases/download/v3.3.9/{name}"));
         let new = follow(&format!("github.com/etcd-io/etcd/releases/download/v3.3.9/{name}"));
@@ -156,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_never_released_is_not_found() {
+    fn unknown_releases_return_404() {
         for path in [
             "etcd-io/etcd/releases/download/v3.4.99/etcd-v3.4.99-linux-amd64.tar.gz",
             "etcd-io/etcd/releases/download/v3.4.23/etcd-v3.4.24-linux-amd64.tar.gz",

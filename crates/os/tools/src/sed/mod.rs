@@ -1,6 +1,6 @@
-//! `sed`: a script of commands over each line of its input.
+//! `sed`. [`script`] parses the script and [`run`] executes it.
 //!
-//! [`script`] reads the script, [`run`] does it. Left out: `e`, which runs programs, and `F`, `v`.
+//! Left out: the commands `e`, `F` and `v`.
 
 mod run;
 mod script;
@@ -24,7 +24,7 @@ pub(super) const SED: Options = Options::new(&[
     maybe('i', "in-place"),
     value(EXPRESSION, "expression"),
     value(FILE, "file"),
-    // What is printed goes out at once, and there are no links.
+    // Output is never buffered, and links are always followed.
     flag('u', "unbuffered").idle(),
     flag('l', "").idle(),
     flag('L', "follow-symlinks").long_only().idle(),
@@ -106,7 +106,7 @@ pub(super) async fn sed(process: Process) -> ToolResult {
     Ok(status)
 }
 
-/// Writes the result of `-i`, and what was there under another name if a suffix says so.
+/// Writes the result of `-i`, keeping a backup if a suffix was given.
 fn replace(
     process: &Process,
     name: &ByteString,

@@ -7,10 +7,10 @@ use regex_lite::Regex;
 
 use super::script::{Action, Address, Command, Replace, Until};
 
-/// Steps that one line may take: a script can jump for ever.
+/// Maximum number of steps per line, since a script can loop for ever.
 const STEPS_MAX: u32 = 1_000_000;
 
-/// The lines of one input or of several as one, each with whether its end was there.
+/// The lines of one or more concatenated inputs, each with whether it had a terminator.
 pub(super) struct Input {
     readers: VecDeque<Reader>,
     /// Lines that were split already.
@@ -47,7 +47,7 @@ impl Input {
         self.lines.pop_front()
     }
 
-    /// The next line. Its end counts as there if another line follows.
+    /// The next line. It counts as terminated if another line follows.
     async fn next(&mut self) -> Option<(String, bool)> {
         let (line, is_ended) = self.ahead.take()?;
         self.ahead = self.read().await;
@@ -59,7 +59,7 @@ impl Input {
     }
 }
 
-/// Where a command of a range stands.
+/// The state of a command's address range.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Range {
     Closed,
@@ -78,28 +78,28 @@ pub(super) struct Sed<'a> {
     /// Number of the present line.
     number: u64,
     pattern: String,
-    /// Whether the line had an end, as all but a file's last one have.
+    /// Whether the line had a terminator. Only a file's last line can lack one.
     is_ended: bool,
     hold_is_ended: bool,
     out: Vec<u8>,
-    /// The last thing that was printed had no end: whatever is next begins with it.
+    /// The last output had no terminator, so one must precede any further output.
     owes_end: bool,
-    /// What follows the present line: texts of `a` and files of `r`.
+    /// Output queued for the end of the cycle: texts of `a` and files of `r`.
     after: Vec<Result<String, String>>,
     last_regex: Option<Regex>,
-    /// Files that `w` has begun.
+    /// Files that `w` has already opened.
     written: Vec<String>,
 }
 
-/// What becomes of a line after a command.
+/// The control flow after a command.
 enum Next {
     Command(usize),
-    /// The next line; with whether this one is printed.
+    /// Start the next cycle, printing this line if true.
     Line(bool),
     /// The same script again, without reading a line.
     Again,
     Quit(i32, bool),
-    /// It wanted a line, and there is none.
+    /// A command needed another line at the end of the input.
     Over,
 }
 
@@ -129,7 +129,7 @@ impl<'a> Sed<'a> {
         }
     }
 
-    /// All that one file has become.
+    /// Takes the output for one file.
     pub(super) fn take_out(&mut self) -> Vec<u8> {
         self.owes_end = false;
         std::mem::take(&mut self.out)
@@ -140,7 +140,7 @@ impl<'a> Sed<'a> {
         self.process.out(out).await
     }
 
-    /// Runs over lines. Gives the status of a `q`.
+    /// Runs the script on each line. Returns the exit status if it quits.
     pub(super) async fn file(
         &mut self,
         mut lines: Input,
@@ -177,7 +177,7 @@ impl<'a> Sed<'a> {
                 self.print();
             }
             if quits.is_some() && !is_over {
-                // `q` ends the last line, whether its end was there or not.
+                // `q` adds the terminator to the last line even if the input lacked it.
                 self.say(b"");
             }
             self.appended();
@@ -309,7 +309,7 @@ impl<'a> Sed<'a> {
                     if number >= line {
                         self.ranges[at] = Range::Closed;
                     }
-                    // A range that a jump has passed by is over.
+                    // If a branch skipped the range's last line, the range has ended.
                     number <= line
                 }
                 Range::Open => {
@@ -330,14 +330,14 @@ impl<'a> Sed<'a> {
         replaced: &mut bool,
     ) -> Result<Next, String> {
         let next = Next::Command(at + 1);
-        // The action is put back below: it is not changed, but the rest of this is.
+        // Take the action out temporarily, so that `self` can be borrowed mutably.
         let action = std::mem::replace(&mut self.commands[at].action, Action::End);
         let result = self.done(&action, at, lines, replaced).await;
         self.commands[at].action = action;
         Ok(result?.unwrap_or(next))
     }
 
-    /// Does an action; None goes on with the next one.
+    /// Executes an action. `None` continues with the next command.
     async fn done(
         &mut self,
         action: &Action,
@@ -479,7 +479,7 @@ impl<'a> Sed<'a> {
     }
 }
 
-/// `l`: what is not seen as escapes, in lines of 70.
+/// `l`: escapes non-printing characters and wraps at 70 columns.
 fn shown(bytes: &[u8]) -> String {
     let (mut out, mut width) = (String::new(), 0);
     for byte in bytes {

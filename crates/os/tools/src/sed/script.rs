@@ -1,15 +1,15 @@
-//! The text of a script as commands. Errors are GNU sed's, with the character at which they show.
+//! The sed script parser. Errors are GNU sed's, with the character position.
 
 use posix::regex::{Dialect, compile};
 use regex_lite::Regex;
 
-/// What a command is done to.
+/// Selects the lines that a command applies to.
 pub(super) enum Address {
     Line(u64),
     /// `first~step`.
     Step(u64, u64),
     Last,
-    /// None is the last one used.
+    /// `None` reuses the last regex.
     Regex(Option<Regex>),
 }
 
@@ -39,7 +39,7 @@ pub(super) struct Replace {
 }
 
 pub(super) enum Action {
-    /// `{`: where the matching `}` stands.
+    /// `{`, with the index of the matching `}`.
     Group(usize),
     End,
     Label,
@@ -50,7 +50,7 @@ pub(super) enum Action {
     DeleteFirst,
     Print,
     PrintFirst,
-    /// `l`: with what is not seen.
+    /// `l`: print with non-printing characters escaped.
     Show,
     Next,
     AppendNext,
@@ -64,7 +64,7 @@ pub(super) enum Action {
     Read(String),
     Write(String),
     Zap,
-    /// Goes to a command; the end without one.
+    /// Jumps to a command, or to the end if there is no label.
     Branch(usize),
     BranchIf(usize),
     BranchUnless(usize),
@@ -80,7 +80,7 @@ struct Parser {
     extended: bool,
 }
 
-/// A script; the error has its character.
+/// Parses a script. The error includes the character position.
 pub(super) fn parse(text: &str, extended: bool) -> Result<Vec<Command>, (usize, String)> {
     let mut parser = Parser { text: text.chars().collect(), at: 0, extended };
     parser.commands().map_err(|error| (parser.at, error))

@@ -1,4 +1,4 @@
-//! `scp`, in the ways and words of OpenSSH 9.
+//! `scp`, with the behaviour and messages of OpenSSH 9.
 
 use posix::{ByteString, Kind, Options, Process, ToolResult, flag, path, value};
 
@@ -8,7 +8,7 @@ use super::{Place, ask, openssh_refusal};
 pub(crate) const SCP: Options = Options::new(&[
     flag('r', ""),
     value('P', ""),
-    // Times and speeds are as they are here, and there is nothing to ask for.
+    // Options for times, output, transport and authentication have no effect here.
     flag('p', "").idle(),
     flag('q', "").idle(),
     flag('v', "").idle(),
@@ -99,7 +99,7 @@ async fn usage(process: &Process) -> ToolResult {
     Ok(1)
 }
 
-/// What is named here, with all that lies below it.
+/// Reads a local file or directory tree.
 fn read(process: &Process, name: &ByteString, recursive: bool) -> Copied {
     let path = process.path(name);
     let files = process.files();
@@ -113,7 +113,7 @@ fn read(process: &Process, name: &ByteString, recursive: bool) -> Copied {
     files_below(files, &path).map_err(|error| format!("scp: open local \"{name}\": {error}"))
 }
 
-/// A path and what lies below it, as it is sent.
+/// Collects a file or directory tree for sending.
 pub fn files_below(files: &dyn posix::Files, path: &[u8]) -> Result<Vec<Sent>, posix::FsError> {
     let base = path::parent(path).len() + usize::from(path::parent(path) != b"/");
     let mut all = vec![(ByteString::from(path), files.node(path)?)];
@@ -129,7 +129,8 @@ pub fn files_below(files: &dyn posix::Files, path: &[u8]) -> Result<Vec<Sent>, p
     all.into_iter().map(sent).collect()
 }
 
-/// Puts what was sent at a path, or into the folder that it is; the error names the path that fails.
+/// Writes received files to `to`, or into it if it is a directory. The error includes the failing
+/// path.
 pub fn put_files(
     files: &dyn posix::Files,
     owner: posix::User,

@@ -1,8 +1,8 @@
-//! `ssh` and `scp` from one machine of the lab to another. Whoever sits at one has keys for all.
+//! `ssh` and `scp` between the lab's machines. The user has keys for all of them.
 //!
-//! A shell on the other machine is a console of its own, at which the person goes on
-//! ([`posix::Terminal::follow`]). Left out: asking for passwords and for unknown hosts, tunnels, agents, and
-//! the keyboard as input of a command.
+//! An interactive session is a new console on the other machine, which the user is switched to
+//! ([`posix::Terminal::follow`]). Left out: password and host key prompts, tunnels, agents, and
+//! keyboard input for a remote command.
 
 mod copy;
 pub mod protocol;
@@ -21,7 +21,7 @@ pub(crate) const SSH: Options = Options::new(&[
     value('l', ""),
     value('p', ""),
     flag('n', ""),
-    // There is one terminal, nothing to forward, and nothing to ask for.
+    // Options for terminals, logging, forwarding and authentication have no effect here.
     flag('t', "").idle(),
     flag('T', "").idle(),
     flag('q', "").idle(),
@@ -49,7 +49,7 @@ usage: ssh [-46AaCfGgKkMNnqsTtVvXxYy] [-B bind_interface]
            [-w local_tun[:remote_tun]] destination [command [argument ...]]
 ";
 
-/// How OpenSSH's programs refuse an option, without their usage.
+/// OpenSSH's message for a rejected option, without the usage text.
 pub(crate) fn openssh_refusal(by: &str, refused: &Refused) -> String {
     match refused {
         Refused::Absent(option) => format!("{by}{option}: not in this lab\n"),
@@ -58,10 +58,11 @@ pub(crate) fn openssh_refusal(by: &str, refused: &Refused) -> String {
     }
 }
 
-/// As long as a machine tries to connect; then whether anybody is there is asked once, for so long.
+/// The connection timeout. After it, one ping with the second timeout checks whether the host is
+/// up.
 const CONNECT_US: u64 = 130_000_000;
 const PING_US: u64 = 5_000_000;
-/// Nobody knows it: any answer will do.
+/// No server implements this method; any reply shows that the host is up.
 const PING: &str = "/ssh/ping";
 
 /// Bytes that are sent at once.
@@ -71,7 +72,7 @@ const CHUNK_BYTES: usize = 32 << 10;
 pub(crate) struct Place {
     pub(crate) user: String,
     pub(crate) host: String,
-    /// None for a name that nobody knows.
+    /// `None` if the host name does not resolve.
     address: Option<String>,
     port: u16,
 }
@@ -87,14 +88,14 @@ impl Place {
         Place { user: named.or(user).unwrap_or_else(own), host: host.into(), address, port }
     }
 
-    /// Where it is, or what `ssh` says of it.
+    /// The address, or `ssh`'s error for an unknown host.
     pub(crate) fn address(&self) -> Result<&str, String> {
         let unknown =
             || format!("ssh: Could not resolve hostname {}: Name or service not known", self.host);
         self.address.as_deref().ok_or_else(unknown)
     }
 
-    /// Why no connection came about, or how it ended.
+    /// The message for a connection that failed or was lost.
     pub(crate) fn broken(&self, end: &CallResult) -> String {
         let (user, host, port) = (&self.user, &self.host, self.port);
         match end {
@@ -142,13 +143,13 @@ pub(crate) async fn ssh(process: Process) -> ToolResult {
     }
 }
 
-/// Where nobody types, a shell reads its commands from standard input.
+/// Without a terminal, the remote shell reads its commands from standard input.
 fn script(process: &Process) -> Option<String> {
     let types = process.io.get(0).is_some_and(|stdin| stdin.is_terminal());
     (!types).then(|| "bash -s".into())
 }
 
-/// A shell for somebody else on this machine.
+/// Starts a shell as another user on this machine.
 pub(crate) async fn login_here(process: &Process, user: &str) -> ToolResult {
     let place = Place::named(process, "localhost", Some(user.into()), PORT);
     let login = Login { user: user.into(), command: script(process) };
@@ -160,7 +161,7 @@ pub(crate) async fn login_here(process: &Process, user: &str) -> ToolResult {
     }
 }
 
-/// Goes there and stays until the command or the shell has ended. The error says why that went wrong.
+/// Logs in and waits for the command or shell to exit. The error is a message about the connection.
 async fn visit(
     process: &Process,
     place: &Place,
@@ -183,7 +184,7 @@ async fn visit(
         stream.close_send();
     };
     let hearing = async {
-        // Who hears nothing for so long asks once whether anybody is there at all.
+        // If there is no response in time, ping once to tell a silent command from a dead host.
         let mut first = limited(process, CONNECT_US, stream.next()).await;
         if first.is_none() {
             let asked = process.kernel.call(address, PING, Metadata::default(), Bytes::new());
@@ -216,7 +217,7 @@ async fn visit(
     first_of(hearing, sending).await
 }
 
-/// What comes of a future within so long.
+/// Awaits a future with a timeout.
 async fn limited<T>(process: &Process, us: u64, future: impl Future<Output = T>) -> Option<T> {
     let mut future = std::pin::pin!(future);
     let mut timer = std::pin::pin!(process.kernel.sleep_us(us));
@@ -227,7 +228,7 @@ async fn limited<T>(process: &Process, us: u64, future: impl Future<Output = T>)
     .await
 }
 
-/// The first future's result; the second is dropped with it.
+/// Runs both futures until the first completes, then drops the second.
 async fn first_of<T>(first: impl Future<Output = T>, second: impl Future<Output = ()>) -> T {
     let (mut first, mut second) = (std::pin::pin!(first), std::pin::pin!(second));
     let mut is_done = false;
@@ -238,13 +239,13 @@ async fn first_of<T>(first: impl Future<Output = T>, second: impl Future<Output 
     .await
 }
 
-/// What goes wrong between machines has no name of a program before it.
+/// Prints a connection error, without a program name prefix, and returns 255.
 pub(crate) async fn said(process: &Process, text: &str) -> Result<i32, Exit> {
     process.err(format!("{text}\n")).await?;
     Ok(255)
 }
 
-/// A unary call to that place.
+/// Makes a unary call to the remote machine.
 pub(crate) async fn ask(
     process: &Process,
     place: &Place,

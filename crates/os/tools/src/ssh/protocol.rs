@@ -1,33 +1,35 @@
-//! What `ssh` and `scp` say to the machine that they reach. Nothing on the way is encrypted, since nobody
-//! listens there.
+//! The messages between `ssh` or `scp` and the remote machine. They are not encrypted, since the
+//! lab has no eavesdroppers.
 
 use serde::{Deserialize, Serialize};
 
-/// Where every machine listens for them.
+/// The port that every machine's SSH server listens on.
 pub const PORT: u16 = 22;
 /// A stream whose first message is a [`Login`].
 pub const LOGIN: &str = "/ssh/login";
 /// A call with a [`Copy`], answered with a [`Copied`].
 pub const COPY: &str = "/ssh/copy";
 
-/// Who comes, and for what.
+/// A login request.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Login {
     pub user: String,
-    /// Without one, for a shell at a terminal.
+    /// `None` requests an interactive shell.
     pub command: Option<String>,
 }
 
-/// What comes back on that stream. Its end has the status as one byte, or says who cannot log in.
+/// A server message on the login stream. The stream ends with the exit status as one byte, or with
+/// a login error.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Heard {
-    /// The shell waits at that machine's console.
+    /// The shell is ready at this machine and console.
     Console(String, u16),
     Out(Vec<u8>),
     Err(Vec<u8>),
 }
 
-/// A file that is copied, or a folder without bytes; the path counts from what was named.
+/// A copied file, or a directory if it has no bytes. The path starts with the name of the source
+/// operand.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Sent {
     pub path: String,
@@ -37,7 +39,7 @@ pub struct Sent {
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Copy {
-    /// Files to a path, or into the folder that it is.
+    /// Uploads files to a path, or into it if it is a directory.
     Put {
         user: String,
         to: String,
@@ -50,5 +52,5 @@ pub enum Copy {
     },
 }
 
-/// What was asked for; the error is `scp`'s own.
+/// The requested files, or `scp`'s error message.
 pub type Copied = Result<Vec<Sent>, String>;

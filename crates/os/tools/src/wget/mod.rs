@@ -1,7 +1,7 @@
-//! `wget`, in the words of 1.21, against members' client URLs and the few places of the world outside that
-//! the lab has ([`crate::internet`]).
+//! `wget`, with the messages of version 1.21, for members' client URLs and the simulated download
+//! hosts ([`crate::internet`]).
 //!
-//! Left out: following the links of pages, sending data, and how fast a file came.
+//! Left out: recursive downloads, sending data and transfer rates.
 
 mod tls;
 
@@ -37,7 +37,7 @@ pub(super) const WGET: Options = Options::new(&[
     value(CERTIFICATE, "certificate").long_only(),
     value(PRIVATE_KEY, "private-key").long_only(),
     value('t', "tries"),
-    // A file comes whole, or not at all.
+    // Downloads are never partial.
     flag('c', "continue").idle(),
     flag('4', "inet4-only").idle(),
     value('T', "timeout").idle(),
@@ -70,13 +70,13 @@ pub(super) const WGET: Options = Options::new(&[
 )
 .with_status(2);
 
-/// Redirections that are followed.
+/// Maximum number of redirects to follow.
 const REDIRECTS_MAX: usize = 20;
 /// Tries without `-t`, and the longest wait between two of them, in seconds.
 const TRIES: u64 = 20;
 const WAIT_S_MAX: u64 = 10;
 
-/// How a try ended without an answer.
+/// How an attempt failed.
 enum Ended {
     With(i32),
     /// The connection broke.
@@ -167,7 +167,7 @@ impl Wget<'_> {
         let name = name.filter(|name| !name.is_empty()).unwrap_or("index.html").to_string();
         for _ in 0..REDIRECTS_MAX {
             if self.options.has(HTTPS_ONLY) && url.scheme != "https" {
-                // It follows nothing else, and says nothing.
+                // With `--https-only`, wget silently skips other URLs.
                 return Ok(0);
             }
             let response = match self.ask_again(&url).await? {
@@ -209,7 +209,7 @@ impl Wget<'_> {
         Ok(8)
     }
 
-    /// Asks until there is an answer. The error is the status with which it ends.
+    /// Retries until there is a response. The error is the exit status.
     async fn ask_again(&self, url: &Url) -> Result<Result<Response, i32>, Exit> {
         let tries = match self.options.value('t').map(|tries| tries.parse()) {
             Some(Ok(0)) => u64::MAX,

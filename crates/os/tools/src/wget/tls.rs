@@ -1,4 +1,5 @@
-//! wget's side of a TLS connection, with the texts of its build with GnuTLS. The machine itself trusts nobody.
+//! wget's TLS client, with the messages of its GnuTLS build. The machine has no system CA
+//! certificates.
 
 use certs::{ConnectError, greet};
 use pki::handshake::ClientConfig;
@@ -12,7 +13,7 @@ use super::{Ended, INSECURE, Wget};
 const FILE_ERROR: i32 = -64;
 
 impl Wget<'_> {
-    /// Reads the files of the options, before the first connection.
+    /// Loads the CA and client certificate files before the first connection.
     pub(super) async fn trust(&self) -> Result<ClientConfig, Exit> {
         let read = async |letter: char| match self.process.open(&self.options.value(letter)?) {
             Ok(mut reader) => Some(reader.all().await),
@@ -30,7 +31,7 @@ impl Wget<'_> {
             self.say(text).await?;
             config.roots = roots;
         }
-        // Each may be in the other's file. What does not fit is not shown, and nothing is said of it.
+        // One file may hold both certificate and key. An invalid pair is silently ignored.
         let (cert, key) = (read(super::CERTIFICATE).await, read(super::PRIVATE_KEY).await);
         if let Some((cert, key)) =
             cert.as_ref().or(key.as_ref()).zip(key.as_ref().or(cert.as_ref()))
@@ -40,7 +41,7 @@ impl Wget<'_> {
         Ok(config)
     }
 
-    /// Connects to `address`, which is to be the host of that name, for calls with this metadata.
+    /// Connects to `address` and verifies it as `host`. Returns the metadata to use for calls.
     pub(super) async fn secure(
         &self,
         config: &ClientConfig,
@@ -61,7 +62,8 @@ impl Wget<'_> {
             }
         };
         self.say("connected.\n").await?;
-        // With TLS 1.3 whoever connects is done before the server has looked at its certificate.
+        // In TLS 1.3 the client finishes the handshake before the server has checked its
+        // certificate.
         let session = server.finish(self.process, config).await;
         if session.is_err() {
             self.say("WARNING: Could not save SSL session data for socket 3\n").await?;

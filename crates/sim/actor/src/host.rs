@@ -1,4 +1,4 @@
-//! What goes into and comes out of a console host (`client`), which is an [`Actor`](crate::Actor).
+//! The inputs and outputs of a console host (`client`), which is an [`Actor`](crate::Actor).
 
 use core::net::Ipv4Addr;
 use std::collections::BTreeMap;
@@ -14,12 +14,12 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Actor, MemberEnd, MemberNews, MemberStart, OpenSocket, Socket};
 
-/// A data directory and all that lies in it. Without files it is empty, or not there.
+/// A data directory and its files. No files means that it is empty or missing.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct DataDir {
     /// Full path on the host.
     pub path: String,
-    /// In order of their paths, which count from the directory.
+    /// Sorted by path, relative to the directory.
     pub files: Vec<DiskFile>,
     /// Whether a member runs on it, and holds the lock on its database.
     pub in_use: bool,
@@ -30,28 +30,28 @@ pub struct DataDir {
 pub struct HostOptions {
     /// The host's name, `client`.
     pub name: String,
-    /// The session's seed; the host draws its own stream from it.
+    /// The session's seed, from which the host derives its random stream.
     pub seed: u64,
-    /// In the network of machines, if there is one.
+    /// Its address, if machines have a network.
     pub address: Option<Ipv4Addr>,
     /// Wall clock at virtual time zero, microseconds since 1970.
     pub epoch_us: u64,
-    /// The release that its etcdctl is.
+    /// The release of its etcdctl.
     pub profile: Profile,
-    /// Exported variables beside HOME, PATH, USER and the like.
+    /// Exported variables in addition to HOME, PATH, USER and the like.
     pub env: BTreeMap<String, String>,
     /// Data directories of members on this host, by full path.
     pub data_dirs: Vec<String>,
     /// Working directory at the start; made if missing.
     pub cwd: String,
-    /// A person types: programs read what is entered while they run. Else their standard input is
-    /// empty, and all lines of an entry are read before the first of them runs.
+    /// Whether the console is interactive, so that running programs read the lines entered.
+    /// Otherwise standard input is empty, and all lines of an entry are read before the first runs.
     pub terminal: bool,
-    /// Files that lie there at the start, by path.
+    /// Initial files, by path.
     pub files: BTreeMap<String, Bytes>,
-    /// etcd and its tools came with the machine; elsewhere they are downloaded.
+    /// etcd and its tools are preinstalled. Otherwise they must be downloaded.
     pub has_etcd: bool,
-    /// So did Kubernetes: kubectl, and what a control plane is made of.
+    /// kubectl and the control plane components are preinstalled.
     pub has_kubernetes: bool,
 }
 
@@ -76,22 +76,22 @@ impl Default for HostOptions {
 
 /// A host with a console, wherever its code runs.
 pub trait Console: Actor<Input = HostInput, Output = HostOutput> {
-    /// How its consoles stand, by number; the first is always there.
+    /// The state of its consoles, by number. The first always exists.
     fn prompts(&self) -> Vec<Prompt>;
-    /// How one of them stands.
+    /// The state of one console.
     fn prompt(&self, console: u16) -> Prompt {
         let found = self.prompts().into_iter().find(|prompt| prompt.console == console);
         found.unwrap_or_default()
     }
-    /// The first one's working directory.
+    /// The first console's working directory.
     fn cwd(&self) -> String {
         self.prompt(0).cwd
     }
-    /// Whether the first one is busy.
+    /// Whether the first console is busy.
     fn is_busy(&self) -> bool {
         self.prompt(0).is_busy
     }
-    /// Whether the first one's command waits for a line.
+    /// Whether the first console's command is waiting for a line.
     fn is_reading(&self) -> bool {
         self.prompt(0).is_reading
     }
@@ -99,15 +99,15 @@ pub trait Console: Actor<Input = HostInput, Output = HostOutput> {
     fn services(&self) -> Vec<(String, String)> {
         Vec::new()
     }
-    /// Answers a question beside its turns, which changes nothing that a turn could see.
+    /// Answers a query outside its turns, without any effect on them.
     fn ask(&self, question: Ask) -> Answer;
 }
 
-/// How a console stands.
+/// The state of a console.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Prompt {
     pub console: u16,
-    /// Who sits there.
+    /// The logged-in user.
     pub user: String,
     /// The prompt's working directory.
     pub cwd: String,
@@ -120,12 +120,12 @@ pub struct Prompt {
 /// A question to a host.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Ask {
-    /// What could stand at `cursor` (in bytes of `line`)? `looked` is what the cluster has, after
-    /// [`Answer::Need`]; it is empty when no member runs.
+    /// Completes the word at `cursor` (a byte offset in `line`). `looked` holds the cluster data
+    /// requested by [`Answer::Need`], and is empty when no member runs.
     Complete { console: u16, line: String, cursor: u32, looked: Option<Box<Looked>> },
-    /// How does this step stand? Without a situation: what must be looked at for it?
+    /// Evaluates a step's goals. Without a situation, asks which data is needed for that.
     Judge { step: Step, situation: Option<Box<Situation>> },
-    /// A drill, or what to repeat.
+    /// Requests a drill, or the list of drills to repeat.
     Drill(DrillAsk),
     /// A [`frame::kubernetes::KubeAsk`], which only a machine with Kubernetes reads.
     Kubernetes(Vec<u8>),
@@ -135,18 +135,18 @@ pub enum Ask {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Answer {
     Completion(Completion),
-    /// It depends on what the cluster has: ask again with that.
+    /// The answer depends on cluster data. Ask again with the result of this look.
     Need(Look),
-    /// A situation must hold a look at that, and what the judges of other machines say of these terms.
+    /// The situation must include this look, and these terms as evaluated on other machines.
     NeedLook(Look, Vec<Elsewhere>),
-    /// The error says what in the step cannot be read.
+    /// The error describes the part of the step that cannot be parsed.
     Judged(Result<Judged, String>),
     Drill(Result<Box<DrillReply>, String>),
     /// A [`frame::kubernetes::KubeTold`]; empty without Kubernetes.
     Kubernetes(Vec<u8>),
 }
 
-/// What a console in another instance did in a turn, and how it stands.
+/// The outputs and state of a console in another instance after a turn.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct ConsoleTurn {
     pub outputs: Vec<HostOutput>,
@@ -155,7 +155,7 @@ pub struct ConsoleTurn {
     pub services: Vec<(String, String)>,
 }
 
-/// What can happen to a host.
+/// An input to a host.
 #[derive(Clone, Debug, PartialEq, Hash, Serialize, Deserialize)]
 pub enum HostInput {
     /// A line (or a pasted block of lines) was entered at the console. While a foreground command
@@ -167,17 +167,17 @@ pub enum HostInput {
     Message { call: u64, message: Bytes },
     /// A call was answered, or a stream ended (then an `Ok` is empty).
     Reply { call: u64, result: Result<Bytes, Status> },
-    /// Nobody listens at the address: connection refused.
+    /// Connection refused: nothing listens at the address.
     Refused { call: u64 },
     /// The connection broke while the call was open; whether it took effect is unknown.
     ConnectionLost { call: u64 },
-    /// The member of [`HostOutput::StartMember`] is gone, or never came to be.
+    /// The member of [`HostOutput::StartMember`] has ended or failed to start.
     MemberEnded { process: u64, end: MemberEnd },
-    /// The member of that process has something to say.
+    /// An event for the log of that process's member.
     MemberSaid { process: u64, news: MemberNews },
     /// Its wall clock goes forward or back.
     Clock { by_us: i64 },
-    /// The machine is gone with all that was on it, and an empty one has its name and address.
+    /// The machine was destroyed and replaced by an empty one with the same name and address.
     Lost,
     /// Answer to [`HostOutput::ReadDataDirs`], in its order.
     DataDirs { call: u64, dirs: Vec<DataDir> },
@@ -185,12 +185,12 @@ pub enum HostInput {
     Sockets { call: u64, sockets: Vec<OpenSocket> },
     /// Answer to [`HostOutput::Lab`]: text to print, or the error's one line.
     LabReply { call: u64, result: Result<String, String> },
-    /// Ctrl-D on an empty line: the terminal's input ends here for whoever reads it.
+    /// Ctrl-D on an empty line: end of file for the program that reads the terminal.
     EndOfInput,
     /// The editor of [`HostOutput::Edit`] was closed; without bytes nothing is saved.
     Edited { edit: u64, text: Option<Bytes> },
-    /// A program somewhere calls the one of this machine that listens there, or opens a stream to it, which has
-    /// no request. Call numbers are the world's.
+    /// An incoming call to the program listening at `at`, or a new stream if there is no request.
+    /// The world assigns the call numbers.
     Served {
         call: u64,
         from: String,
@@ -201,15 +201,15 @@ pub enum HostInput {
     },
     /// A message on that stream.
     ServedMessage { call: u64, message: Bytes },
-    /// No more messages will follow from there; or whoever called has gone.
+    /// The client closed its sending side or, with `gone`, disconnected.
     ServedEnd { call: u64, gone: bool },
-    /// Something that a person does at another console of this machine than the first.
+    /// User input at a console other than this machine's first.
     At { console: u16, input: Box<HostInput> },
-    /// Somebody has paused the member of that process, or let it go on.
+    /// That process's member was paused or resumed.
     MemberPaused { process: u64, is_paused: bool },
 }
 
-/// What a host can do.
+/// An output of a host.
 #[derive(Clone, Debug, PartialEq, Hash, Serialize, Deserialize)]
 pub enum HostOutput {
     /// A unary call to `address` (`127.0.0.1:2379`). `method` is gRPC's full path, such as
@@ -219,22 +219,23 @@ pub enum HostOutput {
     Open { call: u64, address: String, method: String, metadata: Metadata },
     /// A message on an open stream.
     Message { call: u64, message: Bytes },
-    /// No more messages will follow on this stream; its answer goes on.
+    /// Closes the sending side of a stream. Responses continue.
     CloseSend { call: u64 },
     /// The caller gave up; a late answer is dropped.
     CancelCall { call: u64 },
-    /// `etcd` was started on this host. `process` is a number of the host's own.
+    /// `etcd` was started on this host. The host assigns the `process` number.
     StartMember { process: u64, start: Box<MemberStart> },
     /// SIGKILL, or else SIGTERM, to such a member.
     SignalMember { process: u64, kill: bool },
-    /// What lies in these data directories of members, by full path?
+    /// Reads these member data directories, by full path.
     ReadDataDirs { call: u64, paths: Vec<String> },
-    /// Who listens on this machine, and what is connected?
+    /// Lists this machine's listening sockets and connections.
     ReadSockets { call: u64 },
     /// A program changed a data directory. A member that runs on it goes on with the files that it has
     /// open, and finds these when it is started again.
     WriteDataDir { dir: DataDir },
-    /// Its wall clock was moved: what it would have shown when the session began, in microseconds since 1970.
+    /// Its wall clock was moved. `epoch_us` is the new reading at virtual time zero, in
+    /// microseconds since 1970.
     Clock { epoch_us: u64 },
     /// The `lab` command.
     Lab { call: u64, action: Action },
@@ -244,24 +245,25 @@ pub enum HostOutput {
     Done { exec: u64, code: i32 },
     /// The entry of `exec` is unfinished: the next one continues it.
     Unfinished { exec: u64 },
-    /// The entry of `exec` was read as input by the command of `by`; it has no end of its own.
+    /// The entry of `exec` was read as input by the command of `by`, and gets no exit status.
     Taken { exec: u64, by: u64 },
-    /// A program wants a person to edit a file's text. Numbers are the host's own, from 1.
+    /// A program opens a file in the user's editor. The host numbers edits from 1.
     Edit { exec: u64, edit: u64, path: String, text: Bytes },
-    /// What a teacher would say of the command of `exec`.
+    /// A tip about the command of `exec`.
     Hint { exec: u64, text: String },
-    /// Whoever sits there wants a new session of that profile (`3.5`) in place of this one.
+    /// The user asks to replace this session with one of that profile (`3.5`).
     Profile { profile: String },
-    /// Whoever entered that exec goes on at a console of another machine, or another one of this machine.
+    /// The user who entered `exec` moves to another console, on this or another machine.
     Follow { exec: u64, machine: String, console: u16 },
-    /// The line of that exec left a console to which somebody had come so; it ends where they came from.
+    /// The line of `exec` left a console entered with `Follow`. It finishes at the previous
+    /// console.
     Left { exec: u64 },
-    /// A message to whoever opened the stream of [`HostInput::Served`].
+    /// A message to the client of a [`HostInput::Served`] stream.
     Serve { call: u64, message: Bytes },
     /// The answer to such a call, or the end of such a stream.
     ServeEnd { call: u64, result: Result<Bytes, Status> },
-    /// A program has begun to listen there, or does so no more.
+    /// A program opened or closed a listener.
     Listen { at: Socket, is_open: bool },
-    /// SIGSTOP, or else SIGCONT, to a member as [`HostOutput::SignalMember`] means it.
+    /// SIGSTOP (or SIGCONT, if false) to a member, identified as in [`HostOutput::SignalMember`].
     PauseMember { process: u64, is_paused: bool },
 }

@@ -17,17 +17,17 @@ pub use member::{
 };
 pub use socket::{OpenSocket, Socket, SocketOwner, authority};
 
-/// A deterministic actor: what it does is a function of its inputs and their times, and of nothing
-/// else. No clock, no ambient chance, no thread, no file.
+/// A deterministic actor: its outputs depend only on its inputs and their times. It uses no OS
+/// clock, randomness, threads or files.
 pub trait Actor {
     type Input;
     type Output;
 
-    /// Handles everything that is due at `now`, in order, and says what it did, in order.
-    /// `now` never goes back.
+    /// Handles all inputs due at `now` in order, and returns its outputs in order. `now` never
+    /// decreases.
     fn turn(&mut self, now: Micros, inputs: Vec<Self::Input>) -> Vec<Self::Output>;
 
-    /// When it wants a turn without an input (a timer of its own), if ever.
+    /// When its next timer is due, if it has one.
     fn next_wake(&self) -> Option<Micros> {
         None
     }

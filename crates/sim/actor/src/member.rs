@@ -7,7 +7,7 @@ use member_config::{DiskFile, MemberConfig, TlsInfo};
 use proto::Release;
 use serde::{Deserialize, Serialize};
 
-/// What an `etcd` on a host's command line asks for.
+/// The settings from an `etcd` command line.
 #[derive(Clone, Debug, Default, PartialEq, Hash, Serialize, Deserialize)]
 pub struct MemberStart {
     pub config: MemberConfig,
@@ -22,61 +22,63 @@ pub struct MemberStart {
     pub flaws: Flaws,
     /// The data directory, as a full path on the host.
     pub data_dir: String,
-    /// What lies in it, when that is not what its last member left there.
+    /// The directory's files, if they differ from those that its last member left.
     pub files: Option<Vec<DiskFile>>,
-    /// Where the log lies, if not in it: full path, and what is there when it is not as it was left.
+    /// The full path of a separate WAL directory, and its files if they were changed.
     pub wal_dir: Option<String>,
     pub wal_files: Option<Vec<DiskFile>>,
-    /// Names of machines with their addresses, as this one knows them.
+    /// Host names and addresses known to this machine.
     pub names: BTreeMap<String, String>,
 }
 
-/// What is wrong with the flags and shows only on the way: etcd looks at each thing when it needs it.
+/// Flag errors that appear only during startup, because etcd validates each setting when it needs
+/// it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Flaws {
-    /// Once it listens.
+    /// Raised once it listens.
     pub listening: Option<String>,
-    /// Once it listens, if there is no log yet.
+    /// Raised once it listens, if there is no WAL yet.
     pub initial_cluster: Option<String>,
-    /// The same, once its data directory is there.
+    /// Likewise, but after the data directory is created.
     pub bootstrap: Option<String>,
-    /// Once it serves clients.
+    /// Raised once it serves clients.
     pub serving: Option<String>,
 }
 
-/// What a member has to say to the program that runs it, for its log.
+/// An event that a member reports to its program for logging.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum MemberNews {
-    /// It takes requests of clients.
+    /// It is ready to serve clients.
     Ready { id: u64, cluster_id: u64 },
-    /// It has another role, or another term.
+    /// Its role or term changed.
     Role { id: u64, role: Role, term: u64 },
-    /// A peer, 0 before it knows whom, did not answer at that URL what it asked before it joined.
+    /// A query to a peer at `url` failed during the join. `peer` is 0 if the id is not known yet.
     Unanswered { question: Question, peer: u64, url: String, error: String },
     /// It cannot join a cluster in which that peer has this version.
     Unfit { peer: u64, version: UnfitVersion },
     /// It cannot connect to a peer.
     Unreachable { peer: u64, error: String },
-    /// It turned somebody away who connected to it as a peer, with the names in the certificate.
+    /// It rejected a peer connection. `ips` and `names` are the SANs of the peer's certificate.
     Rejected { address: String, ips: Vec<String>, names: Vec<String>, error: String },
-    /// It refused a peer that runs for another cluster, or was refused by one.
+    /// It refused a peer of another cluster, or was refused by one.
     OtherCluster { id: u64, cluster_id: u64, peer: Stranger, is_refused: bool },
 }
 
-/// How a member came to its end.
+/// How a member's process ended.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum MemberEnd {
     /// A graceful stop, or its removal from the cluster.
     Stopped { reason: String },
-    /// It did not come to look at its data directory; the text of etcd's last log line.
+    /// It failed before opening its data directory. `reason` is etcd's last log line.
     Unbound { reason: String },
-    /// It has no log, and can neither found a cluster nor join one; the text of etcd's last log line.
+    /// It has no WAL and could neither bootstrap nor join a cluster. `reason` is etcd's last log
+    /// line.
     Unfounded { reason: String },
     /// Another process has the lock on its database.
     Locked,
-    /// It could not start or go on; the text of etcd's last log line.
+    /// It could not start or continue. `reason` is etcd's last log line.
     Failed { reason: String },
-    /// Somebody killed it.
+    /// It was killed.
     Killed,
 }
 
@@ -89,7 +91,7 @@ pub struct Stranger {
 }
 
 impl MemberEnd {
-    /// The end in words.
+    /// A description of the exit.
     pub fn reason(&self) -> &str {
         match self {
             MemberEnd::Stopped { reason }
@@ -102,23 +104,23 @@ impl MemberEnd {
     }
 }
 
-/// What a member brings to connections with its peers.
+/// A member's peer TLS settings.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct PeerTls {
     /// It listens at `https`.
     pub listens: bool,
-    /// None for a certificate of its own making, which nobody checks (`--peer-auto-tls`).
+    /// `None` for a self-generated certificate, which is not verified (`--peer-auto-tls`).
     pub files: Option<TlsInfo>,
-    /// Whoever connects needs a certificate.
+    /// It requires a client certificate.
     pub asks: bool,
 }
 
-/// What it wants to know of a peer.
+/// A query that a starting member sends to a peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Question {
     Members,
     Version,
-    /// Whether the cluster goes back to an older release; from 3.5 on.
+    /// Whether a downgrade is in progress (3.5 and later).
     Downgrade,
 }
 
@@ -126,7 +128,7 @@ pub enum Question {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct UnfitVersion {
     pub cluster: String,
-    /// Those that it can join.
+    /// The range of versions that it can join.
     pub from: String,
     pub to: String,
     pub is_too_high: bool,

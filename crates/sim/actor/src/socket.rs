@@ -14,12 +14,12 @@ pub fn authority(url: &str) -> &str {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Socket {
     pub port: u16,
-    /// To listen at, the unspecified one is all that the machine has.
+    /// For a listener, the unspecified address means all of the machine's addresses.
     pub ip: Ipv4Addr,
 }
 
 impl Hash for Socket {
-    /// At all addresses it is known by its port alone, as it was before programs could choose one.
+    /// A wildcard socket hashes as its port alone.
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.port.hash(state);
         if !self.ip.is_unspecified() {
@@ -34,7 +34,7 @@ impl Socket {
         Socket { ip: Ipv4Addr::UNSPECIFIED, port }
     }
 
-    /// What `host:port` says, with or without a scheme; None for a name.
+    /// Parses `host:port`, with or without a scheme. `None` for a host name other than `localhost`.
     pub fn parse(address: &str) -> Option<Socket> {
         let (host, port) = authority(address).rsplit_once(':')?;
         let ip = match host {
@@ -45,12 +45,12 @@ impl Socket {
         Some(Socket { ip, port: port.parse().ok()? })
     }
 
-    /// Who listens here is there for calls to the other.
+    /// Whether a listener on this socket accepts calls to `called`.
     pub fn hears(self, called: Socket) -> bool {
         self.port == called.port && (self.ip.is_unspecified() || self.ip == called.ip)
     }
 
-    /// Nobody can listen at one while somebody does at the other.
+    /// Whether the two sockets cannot be bound at the same time.
     pub fn collides(self, other: Socket) -> bool {
         self.hears(other) || other.hears(self)
     }
@@ -59,23 +59,23 @@ impl Socket {
 /// A socket of a machine.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct OpenSocket {
-    /// `127.0.0.1:2379`; a star in place of the address is all of them.
+    /// Such as `127.0.0.1:2379`. `*` means all addresses.
     pub local: String,
-    /// None for one that listens.
+    /// `None` for a listening socket.
     pub peer: Option<String>,
     pub owner: SocketOwner,
 }
 
-/// Whose it is, as far as the world knows.
+/// The owner of a socket, as far as the world knows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum SocketOwner {
-    /// Whichever program of the host listens there.
+    /// The host's program that listens on this socket.
     Listener(Socket),
-    /// Whichever has made this call, by the host's own number.
+    /// The program that made this call, by the host's call number.
     Call(u64),
     /// The member that the host has started under that number.
     Process(u64),
-    /// One that no program has started.
+    /// A member that no program started.
     Lab,
 }
 
@@ -84,7 +84,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_listens_at_all_addresses_hears_each_and_leaves_no_room() {
+    fn a_wildcard_listener_accepts_and_collides_with_every_address() {
         let at = |address: &str| Socket::parse(address).expect("an address");
         let (any, own, local) = (at("0.0.0.0:1"), at("10.0.0.1:1"), at("http://localhost:1/"));
         assert!(any.hears(own) && any.hears(local));

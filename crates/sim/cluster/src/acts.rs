@@ -1,4 +1,5 @@
-//! What people and scripts do to the cluster: processes, data directories and cuts.
+//! Actions that users and scripts run against the cluster: on processes, data directories and
+//! network partitions.
 
 use frame::{Action, Kind};
 use member::{Input, TICK_US, Trace};
@@ -13,12 +14,12 @@ use crate::{ActorId, HostInput, Micros, World};
 use crate::{MemberEnd, MemberNews};
 
 impl World {
-    /// Does an action now. The answer is what `lab` prints; the error its one line.
+    /// Runs an action now. Returns the output of the `lab` command, or its one-line error.
     pub fn act(&mut self, action: &Action) -> Result<String, String> {
         self.act_at(self.now(), action)
     }
 
-    /// Does an action that is due at `time`: nothing later has happened yet.
+    /// Runs an action that is due at `time`. No later event has been processed yet.
     pub(crate) fn act_at(&mut self, time: Micros, action: &Action) -> Result<String, String> {
         self.catch_up();
         match action {
@@ -48,7 +49,7 @@ impl World {
         Ok(String::new())
     }
 
-    /// Position of the member with this name; `leader` is whoever leads.
+    /// Index of the member with this name. `leader` names the current leader.
     pub fn member_named(&self, name: &str) -> Result<u16, String> {
         let found = self.members.iter().position(|slot| slot.name == name);
         match found {
@@ -72,7 +73,7 @@ impl World {
         self.answer_waits(time);
     }
 
-    /// Checked after every step of any member, so that the answer's time depends on nothing else.
+    /// Runs after every member step, so that the time of the reply is deterministic.
     pub(crate) fn answer_waits(&mut self, time: Micros) {
         if self.waits.is_empty() {
             return;
@@ -86,7 +87,8 @@ impl World {
         }
     }
 
-    /// Whether whoever listens for clients at that port, or every running member, is healthy.
+    /// Whether the member at this client port is healthy or, without a port, every running member
+    /// is.
     pub fn is_settled(&self, port: Option<u16>) -> bool {
         match port {
             Some(port) => (0..)
@@ -153,7 +155,7 @@ impl World {
         Ok(())
     }
 
-    /// Nobody may listen where a member starts.
+    /// Fails if a port that the member needs is already in use.
     fn check_ports(&self, actor: u16) -> Result<(), String> {
         let slot = &self.members[usize::from(actor)];
         for socket in slot.listens.peers.iter().chain(&slot.listens.clients) {
@@ -165,7 +167,7 @@ impl World {
         Ok(())
     }
 
-    /// Starts a process over what is on its disk. Its clock ticks in step with all others.
+    /// Starts a member process on its existing disk. All members tick in phase.
     pub(crate) fn start(&mut self, time: Micros, actor: u16) {
         let latency_us = self.options.network.latency_us;
         let slot = &mut self.members[usize::from(actor)];
@@ -173,7 +175,7 @@ impl World {
         slot.disk.forget_failure();
         if slot.disk.take_by_hand() {
             self.checkers.changed_by_hand(actor);
-            // Whose files these are, that is who starts.
+            // The data directory determines the member's identity.
             if let Some(id) = member::id_on_disk(&slot.disk.contents()) {
                 slot.id = id;
             }
@@ -207,7 +209,7 @@ impl World {
         self.log.act(time, &name, text);
     }
 
-    /// What is replaced is the program: the data directory stays.
+    /// Replaces the etcd binary and keeps the data directory.
     fn upgrade(&mut self, time: Micros, member: &str, release: &str) -> Result<(), String> {
         let actor = usize::from(self.member_named(member)?);
         let profile = Profile::parse(release)
@@ -224,7 +226,7 @@ impl World {
         Ok(())
     }
 
-    /// What waited in its buffers is read now.
+    /// Resumes a paused process and delivers the input that was queued meanwhile.
     fn resume(&mut self, time: Micros, actor: u16) {
         let at = time + self.options.network.latency_us;
         let slot = &mut self.members[usize::from(actor)];
@@ -239,7 +241,8 @@ impl World {
         self.tell_paused(time, actor, false);
     }
 
-    /// A process is gone: unsynced bytes with it, its connections break.
+    /// Ends a process and breaks its connections. Unless it stopped cleanly, unsynced writes may be
+    /// lost.
     pub(crate) fn end(&mut self, time: Micros, actor: u16, end: MemberEnd) {
         let slot = &mut self.members[usize::from(actor)];
         if !slot.process.is_alive() {
@@ -264,7 +267,7 @@ impl World {
             slot.disk.lose_durable_bytes(bytes);
         }
         let (name, id) = (slot.name.clone(), slot.id);
-        // That a member ends over a bad disk is what it should do.
+        // Exiting because of a corrupt or full disk is correct behaviour.
         let bad_disk = slot.over_rot || slot.disk.is_full();
         self.disk_tally.refused += u64::from(failed && slot.over_rot);
         self.checkers.ended(time, actor);
@@ -293,7 +296,7 @@ impl World {
         self.break_calls_to(time, gone);
     }
 
-    /// Whoever called it hears that the connection is lost.
+    /// Reports a lost connection to every client with an open call to `gone`.
     pub(crate) fn break_calls_to(&mut self, time: Micros, gone: ActorId) {
         let at = time + self.options.network.latency_us;
         let broken: Vec<_> = self.calls.extract_if(.., |_, open| open.to == gone).collect();
@@ -334,8 +337,8 @@ impl World {
         Ok(())
     }
 
-    /// Whom names mean to the network: members or, where machines have addresses of their own, all that runs
-    /// on a machine. A member's name means its machine there.
+    /// Resolves names to network endpoints. If machines have separate addresses, a name (even a
+    /// member's) selects everything that runs on that machine. Otherwise it selects one member.
     fn actors_named(&self, names: &[String]) -> Result<Vec<ActorId>, String> {
         let mut found = Vec::new();
         for name in names {
@@ -363,7 +366,7 @@ impl World {
         }
     }
 
-    /// What a member's trace means for the picture and the event log.
+    /// Updates the diagram's state and the event log from a member's trace.
     pub(crate) fn traced(&mut self, time: Micros, actor: u16, trace: &Trace) {
         let id_name = |id: u64| {
             let slot = self.members.iter().find(|slot| slot.id == id);
@@ -382,7 +385,7 @@ impl World {
                 let text = format!("votes for {} in term {term}", id_name(vote));
                 let name = self.members[usize::from(actor)].name.clone();
                 self.log.role(time, &name, &text);
-                // A candidate's own vote goes nowhere.
+                // A candidate's vote for itself is not sent.
                 if vote != self.members[usize::from(actor)].id {
                     self.crash_after_vote(time, actor);
                 }

@@ -1,7 +1,7 @@
-//! Where somebody listens, and whom `host:port` means to a machine.
+//! Listen addresses, and how `host:port` is routed from a machine.
 //!
-//! Every machine has its own loopback. A name is the machine's own business: what comes here are numbers,
-//! and `localhost`.
+//! Every machine has its own loopback. Machines resolve names themselves, so this module sees only
+//! IP addresses and `localhost`.
 
 use core::net::Ipv4Addr;
 
@@ -11,7 +11,7 @@ use crate::World;
 use crate::slot::MemberSlot;
 
 impl World {
-    /// Adds a host that is a machine of its own in the network, whose programs are called at these ports.
+    /// Adds a host that is a separate machine on the network and listens on `ports`.
     pub fn add_machine(&mut self, name: &str, address: Ipv4Addr, ports: &[u16]) -> u16 {
         let at = self.add_host(name);
         let host = &mut self.hosts[usize::from(at)];
@@ -20,13 +20,13 @@ impl World {
         at
     }
 
-    /// From here on programs of that host are called at these ports.
+    /// Sets the ports on which the host's programs accept calls.
     pub fn serve(&mut self, host: u16, ports: &[u16]) {
         self.checkers.add_people(host);
         self.hosts[usize::from(host)].ports = ports.to_vec();
     }
 
-    /// Where its programs and its running members listen, by port.
+    /// The addresses that the machine's programs and running members listen on, sorted by port.
     pub fn listening(&self, machine: u16) -> Vec<String> {
         let own = self.hosts[usize::from(machine)].listens();
         let runs = |slot: &&MemberSlot| slot.machine == machine && slot.process.is_alive();
@@ -37,7 +37,7 @@ impl World {
         all.iter().map(|socket| format!("{}:{}", socket.ip, socket.port)).collect()
     }
 
-    /// The machine that a program on `from` reaches at an address, by the position of its host.
+    /// The machine (as a host index) and socket that a program on `from` reaches at `address`.
     pub(crate) fn reach(&self, from: u16, address: &str) -> Option<(u16, Socket)> {
         let called = Socket::parse(address)?;
         if called.ip.is_loopback() || called.ip.is_unspecified() {
@@ -47,13 +47,13 @@ impl World {
         Some((at as u16, called))
     }
 
-    /// Machines have addresses of their own; else all members share one loopback.
+    /// Whether machines have separate addresses. Otherwise all members share one loopback.
     pub(crate) fn has_network(&self) -> bool {
         self.hosts.first().is_some_and(|host| host.address.is_some())
     }
 
-    /// The running member that another reaches at a peer URL, by the names that its machine knew when it
-    /// started.
+    /// The running member that `from` reaches at a peer URL. Uses the host names that its machine
+    /// knew when it started.
     pub(crate) fn peer_at(&self, from: &MemberSlot, url: &str) -> Option<u16> {
         let (name, port) = authority(url).rsplit_once(':')?;
         let number = from.names.get(name).map_or(name, String::as_str);
@@ -66,14 +66,14 @@ impl World {
         self.members.iter().position(hears).map(|at| at as u16)
     }
 
-    /// Whether somebody listens there: a program of that machine, or a member that runs.
+    /// Whether a program or a running member on the machine already listens on `socket`.
     pub(crate) fn is_taken(&self, machine: u16, socket: Socket) -> bool {
         let host = self.hosts.get(usize::from(machine));
         host.is_some_and(|host| host.listens().any(|own| own.collides(socket)))
             || self.members.iter().any(|slot| slot.occupies(machine, socket))
     }
 
-    /// Whether a program on that machine can listen there.
+    /// Whether a program on the machine can bind to `ip`.
     pub(crate) fn has_address(&self, machine: u16, ip: Ipv4Addr) -> bool {
         let own = self.hosts.get(usize::from(machine)).and_then(|host| host.address);
         ip.is_loopback() || ip.is_unspecified() || own == Some(ip)

@@ -1,7 +1,7 @@
-//! Data directories as folders of a host: read and changed by its programs, used by its members.
+//! Data directories on a host, which its programs read and write and its members run on.
 //!
-//! A directory belongs to the member that was started on it last, and keeps what is in it when that
-//! member moves on to another. Left out: two members on one directory.
+//! A directory belongs to the member last started on it, and keeps its contents when that member
+//! moves to another. Two members sharing one directory are not modelled.
 
 use member::{DiskFile, Input};
 
@@ -10,10 +10,10 @@ use crate::queue::Event;
 use crate::slot::Process;
 use crate::{ActorId, DataDir, HostInput, Micros, World};
 
-/// A folder, with the machine that it lies on.
+/// A machine and a directory path on it.
 pub(crate) type Folder = (u16, String);
 
-/// The log's folder in a data directory.
+/// The WAL directory within a data directory.
 const WAL: &str = "member/wal/";
 
 fn with_prefix(files: Vec<DiskFile>) -> Vec<DiskFile> {
@@ -21,7 +21,7 @@ fn with_prefix(files: Vec<DiskFile>) -> Vec<DiskFile> {
     files.into_iter().map(file).collect()
 }
 
-/// The files of the log, as they are called in its folder.
+/// The WAL files, with paths relative to the WAL directory.
 fn without_prefix(files: Vec<DiskFile>) -> Vec<DiskFile> {
     let file = |file: DiskFile| {
         let path = file.path.strip_prefix(WAL)?.to_string();
@@ -31,13 +31,13 @@ fn without_prefix(files: Vec<DiskFile>) -> Vec<DiskFile> {
 }
 
 impl World {
-    /// Where a member's data directory lies on its host.
+    /// Sets the path of a member's data directory on its host.
     pub fn set_data_dir(&mut self, actor: u16, path: &str) {
         self.members[usize::from(actor)].data_dir = path.to_string();
     }
 
-    /// A command names these. Members that run there commit first, so that their databases are as new as a real
-    /// one's would be.
+    /// Reads the directories that a command names. Members running on them commit first, so that
+    /// their databases are as current as real etcd's would be.
     pub(crate) fn read_data_dirs(
         &mut self,
         time: Micros,
@@ -50,7 +50,7 @@ impl World {
         let mut commits = false;
         for (actor, slot) in self.members.iter().enumerate() {
             let is_shown = paths.iter().any(|path| slot.uses(&(machine, path.clone())));
-            // Nobody fills a disk by looking at it.
+            // Reading a directory must not fill a disk with limited space.
             if is_shown && slot.process == Process::Running && slot.disk.has_room() {
                 let (incarnation, input) = (slot.incarnation, Input::Commit);
                 let event = Event::Member { incarnation, from: None, input };
@@ -64,7 +64,7 @@ impl World {
         }
     }
 
-    /// What lies in each of them.
+    /// Replies with the contents of each directory.
     pub(crate) fn tell_data_dirs(
         &mut self,
         time: Micros,
@@ -95,7 +95,7 @@ impl World {
         used.or_else(|| self.data_dirs.get(dir))
     }
 
-    /// Which data directory a folder is, or has the log of.
+    /// The data directory for a path, and whether the path is its separate WAL directory.
     fn lies_in(&self, folder: Folder) -> (Folder, bool) {
         let has_log =
             |(dir, wal_dir): &(&Folder, &String)| (dir.0, *wal_dir) == (folder.0, &folder.1);
@@ -127,8 +127,8 @@ impl World {
         }
     }
 
-    /// From now on the log of a member's data directory lies in another folder, or in it again. What is in
-    /// each stays there.
+    /// Moves a member's WAL to a separate directory, or back with `None`. Each directory keeps its
+    /// contents.
     pub(crate) fn use_wal_dir(&mut self, actor: u16, wal_dir: Option<&str>) {
         let slot = &mut self.members[usize::from(actor)];
         let dir = (slot.machine, slot.data_dir.clone());
@@ -143,7 +143,7 @@ impl World {
                 disk.replace(&without_prefix(log));
                 self.data_dirs.insert((dir.0, left), disk);
             }
-            // It would lie there and nobody would look at it.
+            // The old WAL would stay in the data directory, but etcd would never read it.
             None => drop(log),
         }
         if let Some(wal_dir) = wal_dir {
@@ -158,13 +158,14 @@ impl World {
         self.members[usize::from(actor)].disk.replace(&files);
     }
 
-    /// A data directory keeps what is in it when its member moves on to another, or to another machine.
+    /// Switches a member to another data directory or machine. The old directory keeps its
+    /// contents.
     pub(crate) fn use_data_dir(&mut self, actor: u16, dir: Folder) {
         let slot = &mut self.members[usize::from(actor)];
         if slot.uses(&dir) {
             return;
         }
-        // Whatever lies there, this member did not leave it.
+        // Any files in the new directory were not left by this member's last process.
         let is_other = !slot.data_dir.is_empty();
         let old_path = std::mem::replace(&mut slot.data_dir, dir.1.clone());
         let old_dir = (std::mem::replace(&mut slot.machine, dir.0), old_path);

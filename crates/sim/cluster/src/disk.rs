@@ -1,28 +1,26 @@
-//! A member's data directory on its host: files, what of them would survive a crash, and what is
-//! still on its way to them.
+//! A member's simulated disk: its files, their durable parts, and pending operations.
 //!
-//! Operations are done in the order in which they were issued. One that is not finished when the process
-//! ends may be done, or not, or in part: a crash draws how many of them were done ([`Crash::done_ops`]),
-//! and what of the bytes that no completed sync covers is on the platter: nothing, a prefix, or some
-//! sectors ([`Crash::tear`]). What is replaced, renamed or removed is so as a whole and durably, but for a
-//! snapshot's file, which etcd writes where it belongs.
+//! Operations complete in the order issued. A crash decides at random how many pending operations
+//! took effect ([`Crash::done_ops`]) and which unsynced bytes survive: none, a prefix, or some
+//! sectors ([`Crash::tear`]). Replace, rename and remove are atomic and durable, except for
+//! snapshot files, which etcd writes in place.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
 
 use member::{DiskFile, DiskOp};
 
-/// Bytes of a block of a file.
+/// Size of one block of a file.
 const BLOCK_BYTES: usize = 64 * 1024;
 
-/// A file in blocks: one that grows is never moved as a whole, which a log of many megabytes would
-/// pay for in time and, in wasm, in memory that is never given back.
+/// A file stored in blocks, so that growing never copies it. Copying a WAL of many megabytes would
+/// cost time and, in wasm, memory that is never returned.
 #[derive(Clone, Debug, Default)]
 struct File {
     /// All but the last are full.
     blocks: Vec<Vec<u8>>,
     durable_bytes: usize,
-    /// Positions of the bits that are not as they were written.
+    /// Positions of corrupted bits.
     rotten: Vec<u64>,
 }
 
@@ -52,7 +50,7 @@ impl File {
         file
     }
 
-    /// Durably; what is kept is as good as it was.
+    /// Durably replaces everything outside `kept`. Corruption inside `kept` remains.
     fn replace_around(&mut self, kept: &Range<u64>, bytes: &[u8]) {
         let (mut head, tail) = bytes.split_at(kept.start as usize);
         self.truncate(kept.end as usize);
@@ -80,7 +78,7 @@ impl File {
         self.durable_bytes = self.len();
     }
 
-    /// Sectors of the unsynced tail that were never written.
+    /// Zeroes the sectors of the unsynced tail that were never written.
     fn zero_sectors(&mut self, written: u64) {
         for at in self.durable_bytes..self.len() {
             if written >> (at / SECTOR_BYTES % 64) & 1 == 0 {
@@ -100,7 +98,7 @@ impl File {
         self.forget_rot(len);
     }
 
-    /// From `len` on there are other bytes now, or none.
+    /// Forgets corruption from `len` on, where the bytes were overwritten or removed.
     fn forget_rot(&mut self, len: usize) {
         self.rotten.retain(|bit| bit / 8 < len as u64);
     }
@@ -123,19 +121,19 @@ impl File {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Disk {
     files: BTreeMap<String, File>,
-    /// Issued and not finished, oldest first, each with the operation that it is finished with.
+    /// Pending operations, oldest first, each with the number of the `op` that completes it.
     pending: VecDeque<(u64, DiskOp)>,
-    /// How many of the oldest of those are finished, and only have to be put into the files.
+    /// How many of the oldest pending operations are complete but not yet applied to `files`.
     finished: usize,
-    /// Bytes that may still be written; none is as many as there are.
+    /// Free space in bytes. `None` is unlimited.
     room_bytes: Option<u64>,
-    /// There was not enough.
+    /// A write failed for lack of space.
     failed: bool,
-    /// Somebody put other files there since a process last started over it.
+    /// The files were changed externally since a process last started on this disk.
     by_hand: bool,
 }
 
-/// What a crash does to operations and bytes that nobody was promised.
+/// The effect of a crash on pending operations and unsynced bytes.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Crash {
     /// How many of the unfinished operations were done, oldest first.
@@ -143,31 +141,31 @@ pub(crate) struct Crash {
     pub(crate) tear: Tear,
 }
 
-/// What is left of a file's bytes that no completed sync covers.
+/// The part of a file's unsynced bytes that survives a crash.
 #[derive(Clone, Debug, Default)]
 pub(crate) enum Tear {
     #[default]
     AllLost,
-    /// The first so many.
+    /// This many leading bytes.
     Prefix(usize),
-    /// Sectors of [`SECTOR_BYTES`] that reached the platter; the others read as zeroes. One bit a
-    /// sector, again from the first after the last bit.
+    /// A bit mask of the sectors ([`SECTOR_BYTES`] each) that were written, repeating every 64
+    /// sectors. The others read as zeroes.
     Sectors(u64),
 }
 
-/// What a disk writes at once, in bytes.
+/// The unit that a disk writes atomically.
 const SECTOR_BYTES: usize = 512;
 
 impl Disk {
-    /// Issues operations, which are finished when [`Disk::complete`] is called for `op`; those of op 0,
-    /// which nobody waits for, with the ones before them or after.
+    /// Issues operations, which finish when [`Disk::complete`] is called for `op`. Op 0 is not
+    /// awaited and finishes with the operations before or after it.
     ///
     /// # Errors
-    /// The error's text, when the disk is full: then what went before the first that does not fit is
-    /// issued, and a part of that one.
+    /// Returns the error text when the disk is full. Operations before the first that does not fit
+    /// are still issued, as is the part of that one that fits.
     pub(crate) fn issue(&mut self, op: u64, ops: Vec<DiskOp>) -> Result<(), String> {
         if self.failed {
-            // The process is about to hear that it cannot go on.
+            // The process is about to receive the earlier failure and exit.
             return Err("no space left on device".into());
         }
         let last = self.pending.range(self.finished..).next_back().map_or(0, |(last, _)| *last);
@@ -185,7 +183,7 @@ impl Disk {
         Ok(())
     }
 
-    /// The operation as far as there is room for it, and the file for which there is none.
+    /// Returns the part of the operation that fits and, if not all of it does, the file's path.
     fn fitting(&mut self, disk_op: DiskOp) -> (Option<DiskOp>, Option<String>) {
         let Some(room) = self.room_bytes else { return (Some(disk_op), None) };
         match disk_op {
@@ -209,35 +207,35 @@ impl Disk {
         }
     }
 
-    /// Room for so many more bytes; none is no limit.
+    /// Sets the free space in bytes. `None` is unlimited.
     pub(crate) fn set_room(&mut self, room_bytes: Option<u64>) {
         self.room_bytes = room_bytes;
     }
 
-    /// Does what nobody waits for.
+    /// Completes the operations that are not awaited (op 0).
     pub(crate) fn settle(&mut self) {
         self.complete(0);
         self.catch_up();
     }
 
-    /// There is as much as anybody wants.
+    /// Whether free space is unlimited.
     pub(crate) fn has_room(&self) -> bool {
         self.room_bytes.is_none()
     }
 
-    /// Something did not fit.
+    /// Whether a write failed for lack of space.
     pub(crate) fn is_full(&self) -> bool {
         self.failed
     }
 
-    /// The disk has finished this operation and, being first in first out, all before it. The files show
-    /// it after [`Disk::catch_up`].
+    /// Marks this operation and all earlier ones as finished. The files reflect them after
+    /// [`Disk::catch_up`].
     pub(crate) fn complete(&mut self, op: u64) {
         let open = self.pending.range(self.finished..);
         self.finished += open.take_while(|(issued, _)| *issued <= op).count();
     }
 
-    /// Puts what is finished into the files.
+    /// Applies the finished operations to the files.
     pub(crate) fn catch_up(&mut self) {
         for _ in 0..std::mem::take(&mut self.finished) {
             let Some((_, disk_op)) = self.pending.pop_front() else { return };
@@ -260,7 +258,7 @@ impl Disk {
                 self.files.insert(path, File::durable(&bytes));
             }
             DiskOp::ReplaceAround { path, kept, bytes } => {
-                // A process goes on with the file that it had open, not with one put in its place.
+                // A process keeps writing to the file it had open, not to a replacement.
                 let file = self.files.get_mut(&path).filter(|_| !self.by_hand);
                 if let Some(file) = file {
                     file.replace_around(&kept, &bytes);
@@ -282,7 +280,7 @@ impl Disk {
         }
     }
 
-    /// The process ended in good order: what it asked for is done.
+    /// Completes all pending operations, as on a clean exit.
     pub(crate) fn finish(&mut self) {
         self.complete(u64::MAX);
         self.catch_up();
@@ -293,17 +291,17 @@ impl Disk {
         self.pending.len() - self.finished
     }
 
-    /// The process died: what was not finished is done as far as `crash` says, and of the bytes that no
-    /// completed sync covers there is what it leaves.
+    /// Simulates a crash: `crash` decides which pending operations take effect and which unsynced
+    /// bytes survive.
     ///
-    /// Tells whether any such bytes are there.
+    /// Returns whether any unsynced bytes survived.
     pub(crate) fn crash(&mut self, crash: &Crash) -> bool {
         self.catch_up();
         for _ in 0..crash.done_ops {
             let Some((_, disk_op)) = self.pending.pop_front() else { break };
             self.perform(disk_op);
         }
-        // etcd writes a snapshot's file in its place, and only then the record that names it.
+        // etcd writes a snapshot file in place, and only then the WAL record that refers to it.
         if let (Some((_, DiskOp::Replace { path, bytes })), Tear::Prefix(written)) =
             (self.pending.pop_front(), &crash.tear)
             && path.ends_with(".snap")
@@ -324,9 +322,9 @@ impl Disk {
         torn
     }
 
-    /// A planted fault for tests of the checkers: durable bytes vanish too.
+    /// An injected bug for testing the checkers: drops bytes that were durable.
     pub(crate) fn lose_durable_bytes(&mut self, bytes: usize) {
-        // Of the log, which is what acknowledgements rest on.
+        // Only from the WAL, which acknowledgements depend on.
         let logs = self.files.iter_mut().filter(|(path, _)| path.ends_with(".wal"));
         for (_, file) in logs {
             let kept = file.len().saturating_sub(bytes);
@@ -335,7 +333,7 @@ impl Disk {
         }
     }
 
-    /// Whether a member that starts over it goes on with a log.
+    /// Whether a member that starts on this disk finds a WAL.
     pub(crate) fn has_log(&self) -> bool {
         debug_assert!(self.finished == 0, "files that lag behind");
         self.files.keys().any(|path| member::is_log_file(path))
@@ -348,17 +346,17 @@ impl Disk {
         self.by_hand = true;
     }
 
-    /// Whether these are not the files that the process before left there; said once.
+    /// Returns and clears the flag that the files were changed externally.
     pub(crate) fn take_by_hand(&mut self) -> bool {
         std::mem::take(&mut self.by_hand)
     }
 
-    /// It takes the place of the disk that its member had.
+    /// Marks the files as changed externally, as when this disk replaces a member's previous one.
     pub(crate) fn set_by_hand(&mut self) {
         self.by_hand = true;
     }
 
-    /// Other files take the place of these, durably.
+    /// Durably replaces all files.
     pub(crate) fn replace(&mut self, files: &[DiskFile]) {
         self.wipe();
         for file in files {
@@ -372,8 +370,8 @@ impl Disk {
         self.files.values().map(|file| file.len() as u64 * 8).sum()
     }
 
-    /// Turns one bit of a file over, as a running process does not notice, and gives the file's path.
-    /// None: there is no such bit.
+    /// Flips one bit without the running process noticing. Returns the file's path, or `None` if
+    /// the bit is out of range.
     pub(crate) fn rot(&mut self, mut bit: u64) -> Option<String> {
         for (path, file) in &mut self.files {
             let bits = file.len() as u64 * 8;
@@ -386,13 +384,13 @@ impl Disk {
         None
     }
 
-    /// Whether some bytes are not those that were written.
+    /// Whether any bit is corrupted.
     pub(crate) fn is_rotten(&self) -> bool {
         debug_assert!(self.finished == 0, "files that lag behind");
         self.files.values().any(|file| !file.rotten.is_empty())
     }
 
-    /// Makes every byte what was written, as a backup or a mirror would.
+    /// Repairs all corrupted bits, as a backup or mirror would.
     pub(crate) fn heal_rot(&mut self) {
         for file in self.files.values_mut() {
             for bit in std::mem::take(&mut file.rotten) {
@@ -401,7 +399,7 @@ impl Disk {
         }
     }
 
-    /// What another process sees: everything that was written, on the platter or not.
+    /// The files as another process sees them, including unsynced writes.
     pub(crate) fn seen(&self) -> Vec<DiskFile> {
         if self.pending.is_empty() {
             return self.contents();
@@ -411,12 +409,12 @@ impl Disk {
         later.contents()
     }
 
-    /// A new process: whatever failed was another's.
+    /// Clears the disk-full failure for a new process.
     pub(crate) fn forget_failure(&mut self) {
         self.failed = false;
     }
 
-    /// What a starting process finds.
+    /// The files as a starting process finds them.
     pub(crate) fn contents(&self) -> Vec<DiskFile> {
         debug_assert!(self.finished == 0, "files that lag behind");
         self.files
@@ -425,7 +423,7 @@ impl Disk {
             .collect()
     }
 
-    /// Bytes in files and on their way there.
+    /// Bytes in files and in pending appends.
     pub(crate) fn bytes(&self) -> u64 {
         let files: u64 = self.files.values().map(|file| file.len() as u64).sum();
         let added = self.pending.iter().map(|(_, disk_op)| match disk_op {
@@ -465,7 +463,7 @@ mod tests {
     const ALL_LOST: Crash = Crash { done_ops: 0, tear: Tear::AllLost };
 
     #[test]
-    fn a_crash_takes_what_no_completed_sync_covers() {
+    fn a_crash_loses_unsynced_bytes() {
         let mut disk = Disk::default();
         disk.issue(1, vec![append("wal", "one"), sync("wal")]).unwrap();
         disk.issue(2, vec![append("wal", "two"), sync("wal")]).unwrap();
@@ -508,7 +506,7 @@ mod tests {
     }
 
     #[test]
-    fn a_full_disk_takes_a_part_and_says_so() {
+    fn a_full_disk_writes_a_prefix_and_returns_an_error() {
         let mut disk = Disk::default();
         disk.set_room(Some(4));
         assert_eq!(disk.issue(1, vec![append("wal", "one")]), Ok(()));
@@ -527,7 +525,7 @@ mod tests {
     }
 
     #[test]
-    fn a_file_is_what_was_appended_however_it_falls_into_blocks() {
+    fn appends_are_preserved_across_block_boundaries() {
         let (mut file, mut bytes) = (File::default(), Vec::new());
         for (number, len) in
             [0, 1, BLOCK_BYTES - 1, BLOCK_BYTES, 7, 3 * BLOCK_BYTES + 5, 2].into_iter().enumerate()
@@ -549,7 +547,7 @@ mod tests {
     }
 
     #[test]
-    fn rot_heals_unless_other_bytes_are_there_by_now() {
+    fn bit_rot_is_repaired_unless_overwritten() {
         let mut disk = Disk::default();
         for path in ["cut", "kept", "whole"] {
             disk.issue(1, vec![append(path, "abcdef"), sync(path)]).unwrap();

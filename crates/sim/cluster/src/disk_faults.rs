@@ -1,9 +1,8 @@
-//! What is wrong with disks: slow, full and rotten ones (`lab disk`), and how far a crash lets them get, also
-//! one between the writes of a process's start.
+//! Disk faults: slow, full and corrupt disks (`lab disk`), and the effect of a crash on pending
+//! writes, including a crash during startup.
 //!
-//! The pace of a slow disk is a pure function of (seed, member, number of the operation), as the fate of
-//! a message is. Rot is one bit at rest, also under a running member; it can be healed until other bytes
-//! are written in its place.
+//! The latency of a slow disk is a pure function of (seed, member, operation number). Bit rot flips
+//! one stored bit, even under a running member, and can be repaired until that byte is overwritten.
 
 use frame::{Action, DiskFault, Kind};
 use member::chance::{Purpose, draw_range};
@@ -18,24 +17,24 @@ use crate::{ActorId, Micros, World};
 
 const FULL_DISK_NOT_NOTICED: Planted = Planted::Member(PlantedBug::FullDiskNotNoticed);
 
-/// How often disks did what they should not.
+/// Counts of disk faults.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct DiskTally {
-    /// Processes that died with operations under way, some of which were done.
+    /// Crashes in which only some of the pending operations took effect.
     pub crashes_between_ops: u64,
-    /// Those after which unsynced bytes were on the platter, whole or in part.
+    /// Crashes that some or all unsynced bytes survived.
     pub torn_tails: u64,
-    /// Writes for which there was no room.
+    /// Writes that failed for lack of space.
     pub full: u64,
-    /// Bits that rotted.
+    /// Bits flipped.
     pub rotten: u64,
-    /// Starts that were refused because of rot.
+    /// Starts that failed because of bit rot.
     pub refused: u64,
-    /// Starts over rot in what no start reads.
+    /// Starts that succeeded because the corrupted bytes are not read at startup.
     pub harmless: u64,
-    /// Disks that were lost whole.
+    /// Disks lost entirely.
     pub lost: u64,
-    /// Processes that died among the writes of their start.
+    /// Processes that crashed between their startup writes.
     pub crashes_at_start: u64,
 }
 
@@ -78,7 +77,8 @@ impl World {
             DiskFault::Rot { .. } if slot.disk.durable_bits() == 0 => {
                 return Err(format!("{}'s data directory is empty", slot.name));
             }
-            // What a running process has read it has read: it shows at the next start.
+            // A running process has already read its files, so the corruption shows at the next
+            // start.
             DiskFault::Rot { bit } => {
                 let bits = slot.disk.durable_bits();
                 let drawn = || {
@@ -102,7 +102,7 @@ impl World {
         Ok(())
     }
 
-    /// A member's operations go to its disk; it hears when they are done, or that they failed.
+    /// Issues a member's disk operations and schedules their completion or failure.
     pub(crate) fn disk(&mut self, time: Micros, actor: u16, op: u64, ops: Vec<DiskOp>) {
         let slot = &mut self.members[usize::from(actor)];
         let incarnation = slot.incarnation;
@@ -129,8 +129,8 @@ impl World {
         self.queue.push(slot.disk_free_us, Some(ActorId::Member(actor)), event);
     }
 
-    /// A disk is gone whole and for good, and with it the process that ran on it. Nobody starts there
-    /// again: whoever forgot its votes must not come back as who it was.
+    /// Destroys a disk and kills its process. The member cannot start again, because a member that
+    /// forgot its votes must not return under the same id.
     pub fn lose_disk(&mut self, actor: u16) {
         let time = self.now();
         self.end(time, actor, MemberEnd::Killed);
@@ -142,14 +142,14 @@ impl World {
         self.disk_tally.lost += 1;
     }
 
-    /// From here on nobody dies of itself.
+    /// Stops injecting random crashes.
     pub fn end_crashes(&mut self) {
         self.options.crash_after_vote_percent = 0;
         self.options.crash_at_start_percent = 0;
     }
 
-    /// What follows a start. Between its first writes the process may die, before it has said a word to
-    /// anybody; then what else it did is void. Tells whether it lives.
+    /// May crash a starting process between its first writes, before it sends any message. Its
+    /// other outputs are then discarded. Returns whether it survives.
     pub(crate) fn outlives_start(&mut self, time: Micros, actor: u16, outputs: &[Output]) -> bool {
         let percent = u64::from(self.options.crash_at_start_percent);
         let first = outputs.iter().find_map(|output| match output {
@@ -166,12 +166,12 @@ impl World {
         if draw(0, 100) >= percent {
             return true;
         }
-        // Whether there is room for all of it does not matter any more.
+        // A full disk does not matter, as the process is about to crash.
         let _ = slot.disk.issue(0, ops.clone());
         self.disk_tally.crashes_at_start += 1;
         let (member, is_run) = (slot.name.clone(), slot.owner.is_some());
         self.end(time, actor, MemberEnd::Killed);
-        // Whoever is run by a program is started by that again.
+        // A member started by a program is restarted by that program.
         if !is_run {
             let action = Action::Member { kind: Kind::Start, member };
             self.queue.push(back_us, None, Event::Act { action, origin: None });
@@ -179,7 +179,7 @@ impl World {
         false
     }
 
-    /// The moment at which a vote may be on its way and not on the disk is the one to die in.
+    /// May crash a member just after it votes, when the vote could be sent but not yet persisted.
     pub(crate) fn crash_after_vote(&mut self, time: Micros, actor: u16) {
         let percent = u64::from(self.options.crash_after_vote_percent);
         if percent == 0 {
@@ -198,7 +198,7 @@ impl World {
         // Mostly while the vote is still being written.
         let writing_us = self.options.disk_latency_us - self.lookahead_us();
         let dies_us = time + self.lookahead_us() + draw(1, writing_us + 500);
-        // Back before a rival's request has come, or after the election.
+        // Restart either before a rival's vote request arrives or after the election.
         let away_us = if draw(2, 4) == 0 { draw(3, 300_000) } else { draw(3, 3_000) };
         let back_us = dies_us + 1 + away_us;
         let deeds = [(dies_us, Kind::Kill), (back_us, Kind::Start)];
@@ -208,7 +208,7 @@ impl World {
         }
     }
 
-    /// A process died: its disk keeps what it must, and by chance more.
+    /// Applies a crash to the disk: synced data survives, and unsynced data may.
     pub(crate) fn crash_disk(&mut self, actor: u16) {
         let seed = self.options.seed;
         let slot = &mut self.members[usize::from(actor)];
@@ -224,7 +224,7 @@ impl World {
     }
 }
 
-/// How far the disk got before the process died, and what of the unsynced bytes reached the platter.
+/// Chooses at random how many pending operations took effect and which unsynced bytes survive.
 fn draw_crash(seed: u64, who: u64, slot: &MemberSlot) -> Crash {
     let draw = |what: u64, high: u64| {
         draw_range(seed, Purpose::CrashTear, who, slot.crashes * 4 + what, 0, high)

@@ -1,4 +1,4 @@
-//! The event log: what happened, in words, newest last, with a bounded memory.
+//! The event log: a bounded list of human-readable lines, newest last.
 
 use std::collections::VecDeque;
 
@@ -28,7 +28,7 @@ impl EventLog {
         self.add(time_us, actor, LogKind::Fault, text.to_string());
     }
 
-    /// Comes late, and stands where it belongs all the same.
+    /// Inserts a checker's finding, which arrives late, at its place in time order.
     pub(crate) fn found(&mut self, time_us: Micros, kind: LogKind, text: String) {
         self.add(time_us, "lab", kind, text);
         let mut at = self.lines.len() - 1;
@@ -40,7 +40,7 @@ impl EventLog {
         }
     }
 
-    /// Applied entries come by the thousand: a run of one member's becomes one line.
+    /// Merges consecutive applies by one member into one line, as there can be thousands.
     pub(crate) fn applied(&mut self, time_us: Micros, actor: &str, index: u64, revision: i64) {
         let text = format!("applied up to index {index}, revision {revision}");
         if let Some(last) = self.lines.iter_mut().rev().take(8).find(|line| {
@@ -67,7 +67,7 @@ impl EventLog {
     }
 }
 
-/// A role change in words.
+/// Describes a role change.
 pub(crate) fn role_text(role: Role, term: u64, leader: &str) -> String {
     match role {
         Role::Leader => format!("becomes leader of term {term}"),
@@ -85,7 +85,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_violation_stands_at_its_time_however_late_it_comes() {
+    fn a_late_violation_is_inserted_in_time_order() {
         let mut log = EventLog::default();
         for time_us in [1, 5, 5, 8, 9] {
             log.act(time_us, "m1", "acts");

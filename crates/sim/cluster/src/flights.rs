@@ -1,4 +1,4 @@
-//! Messages under way and those that have just arrived, for the picture.
+//! Messages in flight or recently delivered, for the diagram.
 
 use std::collections::VecDeque;
 
@@ -6,7 +6,7 @@ use member::PeerLabel;
 
 use crate::{ActorId, Micros};
 
-/// Flights kept at most: a picture of more would be noise.
+/// Maximum number of flights kept. More would clutter the diagram.
 const FLIGHTS_MAX: usize = 512;
 /// Arrived flights are kept this long at least; the lab forgets them earlier at slow speeds.
 const LINGER_US_MAX: Micros = 2_000_000;
@@ -46,7 +46,7 @@ impl Flights {
         }
     }
 
-    /// Something is under way that does not only say "I am here".
+    /// Whether any message other than a heartbeat is in flight.
     pub(crate) fn has_traffic(&self, now: Micros) -> bool {
         self.visible(now, 0)
             .any(|(_, record)| record.arrives_us > now && !record.label.kind.is_heartbeat())

@@ -1,7 +1,7 @@
-//! Runs a world's actors where the world is: native tests, `etcd-lab`, boot and replay.
+//! Runs a world's actors in the same process: for native tests, `etcd-lab`, boot and replay.
 //!
-//! Natively a panic in a member is caught and becomes that member's trap. In wasm, where a panic
-//! ends the instance, members that may trap live in instances of their own (crate `worker`).
+//! Natively, a panic in a member is caught and becomes that member's trap. In wasm a panic ends the
+//! instance, so members that may trap run in separate instances (crate `lab-wasm`).
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
@@ -17,7 +17,7 @@ pub fn run_member(member: &mut Member, batch: Batch<Input>) -> MemberAnswer {
     let mut trap = None;
     for turn in &batch.turns {
         let inputs = turn.items.clone();
-        // A member that trapped is dropped by its owner, so a half-changed one is never seen.
+        // The owner drops a member that trapped, so its inconsistent state is never observed.
         match catch_unwind(AssertUnwindSafe(|| TurnDone::of(member, turn.time, inputs))) {
             Ok(turn) => done.push(turn),
             Err(panic) => {
@@ -39,7 +39,7 @@ fn panic_text(panic: &(dyn std::any::Any + Send)) -> String {
     }
 }
 
-/// Runs one host's batch up to the window's end, its own timers in between.
+/// Runs one host's batch up to the end of the window, interleaved with the host's timers.
 pub fn run_host<H>(host: &mut H, batch: Batch<HostInput>, end: Micros) -> HostAnswer
 where
     H: Actor<Input = HostInput, Output = HostOutput> + ?Sized,

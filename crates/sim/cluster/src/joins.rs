@@ -1,10 +1,11 @@
-//! What etcd asks its peers before it starts without a log (`bootstrap.go` and `cluster_util.go` of
-//! `etcdserver`): whether it is a member already or, with `--initial-cluster-state existing`, who is in the
-//! cluster that it joins, and of which version that is.
+//! The queries that etcd sends its peers before starting without a WAL (`bootstrap.go` and
+//! `cluster_util.go` in `etcdserver`): whether it is already bootstrapped or, with
+//! `--initial-cluster-state existing`, the cluster's members and version.
 //!
-//! It asks by HTTP, before raft runs, as it connects to its peers later: with its certificates, names and
-//! clock. Here the world answers, from what members told of themselves, and refuses what etcd refuses. Left
-//! out: the time that it waits for somebody who does not answer, and for a cluster without a leader.
+//! etcd sends them over HTTP before raft starts, with the same certificates, host names and clock
+//! as later peer connections. Here the world answers from the members' traces and rejects the same
+//! cases as etcd. Not modelled: the time spent waiting for an unresponsive peer or a leaderless
+//! cluster.
 
 use std::collections::BTreeMap;
 
@@ -16,10 +17,10 @@ use crate::{ActorId, MemberNews, Micros, Question, UnfitVersion, World};
 use actor::authority;
 
 impl World {
-    /// Gives a member that starts without a log its place in the cluster.
+    /// Determines the identity of a member that starts without a WAL.
     ///
     /// # Errors
-    /// When it has none there; etcd's last words.
+    /// Returns etcd's fatal message if the member cannot bootstrap or join.
     pub(crate) fn ask_peers(&mut self, time: Micros, actor: u16) -> Result<(), String> {
         let slot = &self.members[usize::from(actor)];
         if slot.disk.has_log() {
@@ -27,8 +28,8 @@ impl World {
         }
         let MemberSlot { id: own_id, joins, config, .. } = slot;
         let (own_id, joins, profile) = (*own_id, *joins, config.profile);
-        // Only those that `--initial-cluster` names: one that was removed and has not heard of it must not
-        // be asked.
+        // Ask only the peers in `--initial-cluster`, never a removed member that is unaware of its
+        // removal.
         let others = config.initial_cluster.iter().filter(|peer| peer.name != config.name);
         let mut urls: Vec<String> = others.flat_map(|peer| peer.peer_urls.clone()).collect();
         order::sort(&mut urls);
@@ -37,7 +38,7 @@ impl World {
         if !joins {
             let known = peer.and_then(|peer| peer.membership.iter().find(|m| m.id == own_id));
             return match known {
-                // The log of a new cluster begins with all names, and without client URLs.
+                // A new cluster's log starts with all member names but no client URLs.
                 Some(member) if !member.client_urls.is_empty() => {
                     Err(format!("member {own_id:x} has already been bootstrapped"))
                 }
@@ -66,7 +67,7 @@ impl World {
         Ok(())
     }
 
-    /// Who answers at a peer's URL. If nobody does, whoever joins tells why.
+    /// The member that answers at a peer URL. If none does, a joining member logs the error.
     fn ask(
         &mut self,
         time: Micros,
@@ -105,7 +106,8 @@ impl World {
         let address = address.replace("localhost", "127.0.0.1");
         let found = match self.has_network() {
             true => self.peer_at(slot, url),
-            // There a member may listen elsewhere than `etcdctl member update` has it.
+            // Without a network, a member may listen at a URL other than the one set by `etcdctl
+            // member update`.
             false => {
                 let runs = |peer: &MemberSlot| peer.process.is_alive() && is_known_at(peer, url);
                 self.members.iter().position(runs).map(|at| at as u16)
@@ -136,8 +138,8 @@ impl World {
         }
     }
 
-    /// `isCompatibleWithCluster`: one of the others answers, and no answer has a version that is out of
-    /// reach.
+    /// `isCompatibleWithCluster`: at least one peer answers, and every reported version is in the
+    /// allowed range.
     fn is_compatible(&mut self, time: Micros, actor: u16, id: u64, members: &[MemberInfo]) -> bool {
         let others: Vec<&MemberInfo> = members.iter().filter(|member| member.id != id).collect();
         let mut versions: BTreeMap<u64, ClusterVersion> = BTreeMap::new();
@@ -154,7 +156,7 @@ impl World {
                 .is_some_and(|at| self.members[usize::from(at)].cluster_version.goes_back);
         let own = ClusterVersion { version: profile.version().into(), ..Default::default() };
         let minor = own.minor().unwrap_or(0);
-        // Who joins on the way back will be one below the others.
+        // A member that joins during a downgrade is one minor version below the cluster.
         let (from, to) = if goes_back { (minor + 1, minor + 1) } else { (0, minor) };
         let mut is_known = false;
         for (peer, version) in versions {
@@ -184,15 +186,15 @@ impl World {
     }
 }
 
-/// It was started at that URL, or is known there.
+/// Whether the peer was started with this URL or has it in the member list.
 fn is_known_at(peer: &MemberSlot, url: &str) -> bool {
     let known = peer.membership.iter().find(|member| member.id == peer.id);
     let known = known.into_iter().flat_map(|member| &member.peer_urls);
     peer.config.peer_urls().iter().chain(known).any(|own| authority(own) == authority(url))
 }
 
-/// `ValidateClusterAndAssignIDs`: `--initial-cluster` and the members at their URLs must be the same; the id
-/// of the one that starts.
+/// `ValidateClusterAndAssignIDs`: `--initial-cluster` must match the existing members by peer URL.
+/// Returns the starting member's id.
 fn own_place(slot: &MemberSlot, existing: &[MemberInfo]) -> Result<u64, String> {
     let config = &slot.config;
     let token = &config.initial_cluster_token;
@@ -209,7 +211,7 @@ fn own_place(slot: &MemberSlot, existing: &[MemberInfo]) -> Result<u64, String> 
     order::sort(&mut local);
     let mut id = None;
     if config.profile == Profile::V3_3 {
-        // It looks at both in the order of their URLs.
+        // 3.3 compares both lists sorted by URL.
         let mut existing: Vec<&MemberInfo> = existing.iter().collect();
         order::sort_by(&mut existing, |one, other| one.peer_urls < other.peer_urls);
         order::sort_by(&mut local, |one, other| one.2 < other.2);
@@ -238,12 +240,12 @@ fn own_place(slot: &MemberSlot, existing: &[MemberInfo]) -> Result<u64, String> 
     id.ok_or_else(|| stranger(config))
 }
 
-/// Who starts is not in its own `--initial-cluster`.
+/// The error for a member that is missing from its own `--initial-cluster`.
 fn stranger(config: &MemberConfig) -> String {
     format!("couldn't find local name {:?} in the initial cluster configuration", config.name)
 }
 
-/// `netutil.URLStringsEqual`: why two lists of URLs are not the same places.
+/// `netutil.URLStringsEqual`: why two URL lists differ after resolving names, if they do.
 fn differ(slot: &MemberSlot, a: &[String], b: &[String]) -> Option<String> {
     if a.len() != b.len() {
         let list = |urls: &[String]| {

@@ -1,5 +1,5 @@
-//! The world around the members: virtual time, network, disks, faults, hosts' actor contract,
-//! the deterministic executor, and the checkers.
+//! The simulated world around the members: virtual time, network, disks, faults and the safety
+//! checkers.
 
 mod acts;
 mod address;

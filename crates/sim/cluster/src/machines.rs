@@ -1,4 +1,4 @@
-//! What happens to whole machines: their clocks are moved, and they are lost with all that is on them.
+//! Faults of whole machines: clock changes and total loss.
 
 use member::Input;
 
@@ -47,8 +47,8 @@ impl World {
         }
     }
 
-    /// A machine is lost whole: its members die with their disks, its connections break, and what stands there
-    /// next is an empty one.
+    /// Destroys a machine: its members and disks are lost, its connections break, and an empty
+    /// machine replaces it.
     pub(crate) fn lose_machine(&mut self, time: Micros, name: &str) -> Result<(), String> {
         let host = self.machine_named(name)?;
         if self.hosts[usize::from(host)].address.is_none() {
@@ -76,7 +76,7 @@ impl World {
         Ok(())
     }
 
-    /// Nobody is there any more whom that machine called, or who called it.
+    /// Breaks all calls to and from a machine.
     fn hang_up(&mut self, time: Micros, host: u16) {
         self.break_calls_to(time, ActorId::Host(host));
         let own = self.host_calls.range((host, 0)..=(host, u64::MAX));

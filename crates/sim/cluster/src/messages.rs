@@ -1,4 +1,4 @@
-//! What travels between actors: raft messages between members, and clients' calls and answers.
+//! Message delivery between actors: raft messages between members, and client calls and replies.
 
 use bytes::Bytes;
 use frame::MessageKind;
@@ -13,7 +13,7 @@ use crate::{ActorId, HostInput, Micros, World};
 use crate::{MemberNews, Stranger};
 use actor::Socket;
 
-/// What a call begins with.
+/// The start of a call.
 pub(crate) struct Question {
     pub(crate) method: String,
     pub(crate) metadata: Metadata,
@@ -36,13 +36,13 @@ impl Question {
     }
 }
 
-/// A call on its way: who waits for it.
+/// An open call and its caller.
 pub(crate) struct OpenCall {
     pub(crate) host: u16,
     pub(crate) host_call: u64,
     /// A member, or a program of a host.
     pub(crate) to: ActorId,
-    /// Where it listens.
+    /// The server's listen address.
     pub(crate) socket: Socket,
 }
 
@@ -81,8 +81,8 @@ impl World {
             let event = Event::Member { incarnation, from: Some(source), input };
             self.queue.push(at, Some(target), event);
         };
-        // Proposals and the like travel on a stream that gives nothing twice; raft itself takes
-        // everything else as often as it comes.
+        // Proposals and similar messages travel on a stream that never duplicates. Raft tolerates
+        // duplicates of all others.
         let once = matches!(label.kind, MessageKind::Propose | MessageKind::Other);
         let (arrives_us, lost) = match fate {
             Fate::Arrives(at) => {
@@ -110,20 +110,20 @@ impl World {
         });
     }
 
-    /// Who runs where a member believes that another listens for its peers.
+    /// The member listening at the peer URL that `from` has for `to_id`.
     fn peer_by_url(&self, from: u16, to_id: u64) -> Option<u16> {
         let slot = &self.members[usize::from(from)];
         let known = slot.membership.iter().find(|member| member.id == to_id)?;
         known.peer_urls.iter().find_map(|url| self.peer_at(slot, url))
     }
 
-    /// Whether they run for different clusters, as far as is known.
+    /// Whether the two members are known to belong to different clusters.
     fn are_strangers(&self, from: u16, to: u16) -> bool {
         let [from, to] = [from, to].map(|at| self.members[usize::from(at)].cluster_id);
         from != 0 && to != 0 && from != to
     }
 
-    /// Who runs where that member is known to listen, but is somebody else.
+    /// A member of another cluster that listens at the peer URLs of `to_id`.
     fn listens_instead(&self, from: u16, to_id: u64) -> Option<u16> {
         let known = self.members[usize::from(from)].membership.iter().find(|m| m.id == to_id)?;
         let listens = |slot: &MemberSlot| {
@@ -133,7 +133,7 @@ impl World {
         self.are_strangers(from, other).then_some(other)
     }
 
-    /// rafthttp asks every connection for its cluster, and takes nothing from another one.
+    /// rafthttp checks the cluster id of every connection and rejects other clusters.
     fn refuse_stranger(&mut self, time: Micros, from: u16, to: u16) {
         let slot = &mut self.members[usize::from(to)];
         if slot.strangers.insert(from) {
@@ -149,7 +149,7 @@ impl World {
         }
     }
 
-    /// Both sides of a refusal go to the logs of their processes.
+    /// Logs a cluster id mismatch on both sides.
     fn tell_strangers(&mut self, time: Micros, refused: u16, by: u16) {
         for (at, other, is_refused) in [(by, refused, false), (refused, by, true)] {
             let slot = &self.members[usize::from(other)];
@@ -181,8 +181,8 @@ impl World {
         self.on_its_way(from, host, (!lost).then_some(arrives_us), reply);
     }
 
-    /// Something that has been sent on a connection arrives at that time. What a cut has stopped is sent again until
-    /// it does, as TCP sees to it: then it arrives in its order once the links are mended.
+    /// Schedules delivery on a connection. Data blocked by a partition is held and, as with TCP
+    /// retransmission, delivered in order once the partition heals.
     pub(crate) fn on_its_way(
         &mut self,
         from: ActorId,
@@ -196,7 +196,7 @@ impl World {
         }
     }
 
-    /// The links are mended, and what was held up goes on.
+    /// Resends the held data after a partition heals.
     pub(crate) fn send_again(&mut self, time: Micros) {
         for (from, to, event) in std::mem::take(&mut self.held) {
             let arrives_us = match self.network.send_on_connection(time, from, to) {
@@ -222,7 +222,8 @@ impl World {
         self.flights.add(FlightRecord { from, to, label, sent_us, arrives_us, lost });
     }
 
-    /// A host's call, or its first message of a stream, goes to whoever listens there; which member that is.
+    /// Routes a host's call or new stream to the listener at `address`. Returns the member, if the
+    /// listener is one.
     pub(crate) fn call(
         &mut self,
         time: Micros,
@@ -277,7 +278,7 @@ impl World {
         }
     }
 
-    /// Something more on an open stream, from its client: a message, or that there will be none.
+    /// Sends a client's message on an open stream, or closes the sending side with `None`.
     pub(crate) fn on_stream(
         &mut self,
         time: Micros,
@@ -320,7 +321,7 @@ impl World {
         self.on_its_way(source, target, arrives_us, event);
     }
 
-    /// A message of a stream's answer, on its way to the client.
+    /// Sends a stream response to the client.
     pub(crate) fn stream_message(
         &mut self,
         time: Micros,
@@ -354,9 +355,10 @@ impl World {
         Some(open)
     }
 
-    /// Who listens for clients there on a machine: a member, alive or not, or a program of its host.
+    /// The client listener at a socket on a machine: a member (running or not) or a program of the
+    /// host.
     fn listener(&self, machine: u16, socket: Socket, is_http: bool) -> Option<ActorId> {
-        // A member that was stopped may have left its place to another.
+        // Another member may have taken over a stopped member's port.
         let serves = |slot: &MemberSlot| {
             let hears = |own: &Socket| own.hears(socket);
             slot.machine == machine
@@ -370,7 +372,8 @@ impl World {
         member.or_else(|| program.map(|_| ActorId::Host(machine)))
     }
 
-    /// The member with that id: a running one before another that has its data from the same backup.
+    /// The member with this id. If several were restored from the same backup, prefers a running
+    /// one.
     pub(crate) fn member_by_id(&self, id: u64) -> Option<u16> {
         let all = || (0..).zip(&self.members).filter(|(_, slot)| slot.id == id);
         let alive = all().find(|(_, slot)| slot.process.is_alive());
@@ -380,7 +383,7 @@ impl World {
     pub(crate) fn cancel_call(&mut self, time: Micros, host: u16, host_call: u64) {
         let Some((call, target)) = self.open_call(host, host_call) else { return };
         self.take_call(call);
-        // Who gives up before anything has come through has never called.
+        // A call that is cancelled before it gets through never reaches the server.
         if self.held.iter().any(|(_, _, event)| call_of(event) == Some((call, true))) {
             let is_of_it = |event: &Event| call_of(event).is_some_and(|(own, _)| own == call);
             self.held.retain(|(_, _, event)| !is_of_it(event));
@@ -398,13 +401,13 @@ impl World {
     }
 }
 
-/// Something on its way from a client, as its kind of server takes it.
+/// Client input, in the type that the server expects.
 enum Sent {
     Member(Input),
     Host(HostInput),
 }
 
-/// The call that something on its way to a server belongs to, and whether the call begins with it.
+/// The call that a server-bound event belongs to, and whether the event starts it.
 fn call_of(event: &Event) -> Option<(CallId, bool)> {
     match event {
         Event::Member { input, .. } => match input {
@@ -420,7 +423,7 @@ fn call_of(event: &Event) -> Option<(CallId, bool)> {
     }
 }
 
-/// A caller cannot say whose certificate its connection has: the listener knows.
+/// Clears the metadata that only the listener may set, such as the certificate's common name.
 pub(crate) fn nameless(metadata: Metadata) -> Metadata {
     Metadata { common_name: None, at_metrics: false, ..metadata }
 }

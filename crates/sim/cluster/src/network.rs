@@ -1,5 +1,5 @@
-//! Links between actors: what happens to a message is a pure function of (seed, purpose, from, to,
-//! running number on that link), never of the order in which messages are looked at.
+//! Links between actors. A message's fate is a pure function of (seed, purpose, from, to, sequence
+//! number on the link), so it does not depend on processing order.
 
 use std::collections::BTreeMap;
 
@@ -8,12 +8,12 @@ use member::chance::{Purpose, draw_range};
 
 use crate::{ActorId, Micros};
 
-/// Dials of the network. Probabilities are parts per million.
+/// Network settings. Probabilities are in parts per million.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NetworkOptions {
     /// Shortest one-way latency of any link; at least [`LATENCY_US_MIN`].
     pub latency_us: Micros,
-    /// Up to this much is added by chance.
+    /// Maximum random extra latency.
     pub jitter_us: Micros,
     pub loss_ppm: u64,
     pub duplicate_ppm: u64,
@@ -42,17 +42,17 @@ struct Link {
     number: u64,
     last_arrival_us: Micros,
     cut: bool,
-    /// A snapshot came the other way, and its answer travels on the same connection.
+    /// A snapshot came in the opposite direction, and its response uses the same connection.
     owes_answer: bool,
 }
 
-/// What becomes of one message.
+/// The outcome of sending one message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Fate {
     Arrives(Micros),
     /// Arrives twice.
     Twice(Micros, Micros),
-    /// Breaks at this time.
+    /// Dropped at this time.
     Lost(Micros),
 }
 
@@ -68,8 +68,8 @@ impl Network {
         Network { seed, options, links: BTreeMap::new() }
     }
 
-    /// Sends a message between members. A snapshot is a call of its own (`rafthttp`), so the sender always
-    /// hears that it was taken.
+    /// Sends a message between members. A snapshot is a separate HTTP request (`rafthttp`), so the
+    /// response to a delivered snapshot is lost only in a partition.
     pub(crate) fn send_to_peer(
         &mut self,
         now: Micros,
@@ -90,7 +90,7 @@ impl Network {
         fate
     }
 
-    /// Sends a datagram of raft traffic: it can be lost, doubled and overtaken.
+    /// Sends a raft message, which may be lost, duplicated or reordered.
     fn send(&mut self, now: Micros, from: ActorId, to: ActorId) -> Fate {
         let (seed, options) = (self.seed, self.options);
         let link = self.links.entry((from, to)).or_default();
@@ -117,7 +117,7 @@ impl Network {
         Fate::Arrives(arrives)
     }
 
-    /// Sends on a connection (a client's call or its answer): in order, and only a cut stops it.
+    /// Sends on a client connection: in order, and blocked only by a partition.
     pub(crate) fn send_on_connection(&mut self, now: Micros, from: ActorId, to: ActorId) -> Fate {
         let latency_us = self.options.latency_us;
         let link = self.links.entry((from, to)).or_default();

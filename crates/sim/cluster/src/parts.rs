@@ -1,8 +1,8 @@
-//! What came of a batch, on its way from a member's instance: first all without its bytes, and behind that
-//! the bytes.
+//! Transfers a batch's results from a member's instance: the outputs without their byte payloads,
+//! followed by the payloads.
 //!
-//! There they stay: whoever reads cuts them out without a copy of each. Such a part keeps the whole message
-//! in memory, which is not for long: a message is delivered and a write is done some windows later.
+//! The reader slices the payloads out without copying. A slice keeps the whole buffer alive, but
+//! only until the message is delivered or the write completes, a few windows later.
 
 use bytes::Bytes;
 use member::{DiskOp, Output};
@@ -16,10 +16,10 @@ pub fn take_parts(done: &mut [TurnDone]) -> Vec<Bytes> {
     parts
 }
 
-/// Gives the outputs their bytes again: pieces of these sizes, which lie in `rest` one after the other.
+/// Puts the payloads back into the outputs. `rest` holds them consecutively, with the given sizes.
 ///
 /// # Errors
-/// When they do not fit.
+/// If the sizes do not add up to the length of `rest`.
 pub fn give_parts(done: &mut [TurnDone], sizes: &[usize], mut rest: Bytes) -> Result<(), String> {
     if sizes.iter().sum::<usize>() != rest.len() {
         return Err("parts are missing".into());
@@ -60,7 +60,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_bytes_of_outputs_come_apart_and_together() {
+    fn output_payloads_round_trip() {
         let path = || "member/wal/0.wal".to_string();
         let ops = vec![
             DiskOp::Append { path: path(), bytes: "entry".into() },

@@ -1,9 +1,9 @@
-//! TLS between members (`pkg/transport/listener_tls.go`, `rafthttp`): who lets whom in.
+//! Peer TLS (`pkg/transport/listener_tls.go`, `rafthttp`): decides which members can connect.
 //!
-//! A link carries both ways whoever opened it, so it stands if one of the two can connect to the other. A
-//! connection lasts as long as both processes; who was turned away tries again each second. What is said on
-//! both sides goes to their logs once for each reason. Left out: the proofs that each has its key, which
-//! starting checks, and the encryption.
+//! A link carries traffic both ways, so it is up if either member can dial the other. A connection
+//! lasts as long as both processes, and a rejected dialer retries every second. Each distinct error
+//! is logged once on both sides. Not modelled: encryption, and proof of key possession, which is
+//! checked at startup.
 
 use std::collections::BTreeMap;
 
@@ -17,36 +17,36 @@ use crate::slot::MemberSlot;
 use crate::{MemberNews, Micros, World};
 use actor::authority;
 
-/// How long somebody who was turned away waits.
+/// Retry interval after a rejected connection.
 const AGAIN_US: Micros = 1_000_000;
 
-/// How two members were last found to stand.
+/// The last known state of the connection between two members.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Link {
-    /// Of both processes.
+    /// The incarnations of both processes.
     incarnations: (u32, u32),
     is_up: bool,
     again_us: Micros,
-    /// What was said of it.
+    /// The errors already logged for it.
     said: Vec<String>,
 }
 
-/// Why one cannot connect to another: what it says, and what the other one does.
+/// A failed connection, with the dialer's and the listener's error.
 pub(crate) struct Fault {
     pub(crate) dialer: String,
     listener: Option<String>,
-    /// The certificate that it showed.
+    /// The certificate that the dialer presented.
     shown: Option<Certificate>,
 }
 
 impl Fault {
-    /// The dialer turns away from the listener.
+    /// The dialer rejects the listener's certificate.
     fn distrust(error: &pki::Error) -> Fault {
         let alert = "remote error: tls: bad certificate";
         Fault { dialer: error.to_string(), listener: Some(alert.into()), shown: None }
     }
 
-    /// The listener turns the dialer away, with an alert.
+    /// The listener rejects the dialer with a TLS alert.
     fn refusal(listener: String, alert: &str) -> Fault {
         let dialer = format!("remote error: tls: {alert}");
         Fault { dialer, listener: Some(listener), shown: None }
@@ -89,7 +89,7 @@ impl World {
         is_up
     }
 
-    /// The same for the picture, as it was found last.
+    /// The link's last known TLS state, for the diagram.
     pub(crate) fn lock(&self, from: u16, to: u16) -> Lock {
         let slots = [from.min(to), from.max(to)].map(|at| &self.members[usize::from(at)]);
         if slots.iter().all(|slot| slot.peer_tls.is_none()) {
@@ -114,7 +114,7 @@ impl World {
         self.tell_rejection(time, (dialer, listener), fault);
     }
 
-    /// What the listener says of it.
+    /// Logs the rejection on the listener's side.
     pub(crate) fn tell_rejection(
         &mut self,
         time: Micros,
@@ -122,7 +122,7 @@ impl World {
         fault: Fault,
     ) {
         if let Some(error) = fault.listener {
-            // The port is one of those that a machine gives to who connects.
+            // An ephemeral source port.
             let port = 32_768 + (time / 1_000 % 28_000) as u16;
             let address = format!("{}:{port}", self.address_of(dialer));
             let (ips, names) = fault.shown.map_or_else(Default::default, |shown| {
@@ -132,7 +132,7 @@ impl World {
         }
     }
 
-    /// Where a member's calls come from.
+    /// The source address of a member's connections.
     fn address_of(&self, at: u16) -> Ipv4Addr {
         let machine = self.members[usize::from(at)].machine;
         let host = self.hosts.get(usize::from(machine));
@@ -145,7 +145,7 @@ impl World {
         i64::try_from((epoch_us + time) / 1_000_000).unwrap_or(i64::MAX)
     }
 
-    /// One connects to the other, by the URL under which it knows it.
+    /// Connects `from` to `to` at `url`. Returns the failure, if any.
     pub(crate) fn dial(&self, time: Micros, from: u16, to: u16, url: &str) -> Option<Fault> {
         let (dialer, listener) = (&self.members[usize::from(from)], &self.members[usize::from(to)]);
         let listens = listener.peer_tls.as_ref().filter(|tls| tls.listens);
@@ -167,7 +167,7 @@ impl World {
         let authority = authority(url);
         let host = authority.rsplit_once(':').map_or(authority, |(host, _)| host);
         let own = dialer.peer_tls.as_ref().and_then(|tls| tls.files.as_ref());
-        // Who makes its own certificate takes any other, too.
+        // A member with a self-generated certificate does not verify its peers.
         let is_careless = dialer.peer_tls.as_ref().is_some_and(|tls| tls.files.is_none());
         if !is_careless {
             let chain = tls.files.as_ref().and_then(chain).unwrap_or_default();
@@ -192,7 +192,7 @@ impl World {
         {
             let text = format!("tls: failed to verify client certificate: {error}");
             let alert = match error {
-                // Newer versions of Go tell more.
+                // Newer Go versions send more specific alerts.
                 pki::Error::UnknownAuthority(_) if listener.config.profile >= Profile::V3_6 => {
                     "unknown certificate authority"
                 }
@@ -205,13 +205,13 @@ impl World {
         }
         let address = self.address_of(from).to_string();
         let error = check_names(&chain[0], &address, &listener.names).err()?;
-        // The handshake is over then: the connection just ends.
+        // The handshake is already complete, so the connection just closes.
         let shown = chain.into_iter().next();
         Some(Fault { dialer: "EOF".into(), listener: Some(error), shown })
     }
 }
 
-/// The URL at which one member looks for another.
+/// The URL that `from` dials to reach `to`.
 fn peer_url<'a>(from: &'a MemberSlot, to: &'a MemberSlot) -> &'a str {
     let known = from.membership.iter().find(|member| member.id == to.id);
     let urls = known.map_or(to.config.peer_urls(), |member| &member.peer_urls);
@@ -226,8 +226,8 @@ fn roots(files: &TlsInfo) -> Vec<Certificate> {
     pool(files.trusted_ca.as_deref().unwrap_or_default()).unwrap_or_default()
 }
 
-/// `checkCertSAN`: a peer's certificate must have the address that it comes from, or the name of a machine
-/// there, unless it has neither addresses nor names.
+/// `checkCertSAN`: a peer's certificate must list its source address or a name that resolves to it,
+/// unless it has no IP or DNS SANs.
 fn check_names(
     certificate: &Certificate,
     address: &str,

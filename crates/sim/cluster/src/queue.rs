@@ -7,34 +7,34 @@ use member::Input;
 
 use crate::{HostInput, Micros};
 
-/// Position of an actor in the world: hosts and members are numbered apart.
+/// An actor's index in the world. Hosts and members are numbered separately.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum ActorId {
     Member(u16),
     Host(u16),
 }
 
-/// Something that will happen.
+/// A scheduled event.
 #[derive(Clone, Debug)]
 pub(crate) enum Event {
-    /// The world itself changes: a scheduled fault or cure, or a host's `lab` command, which is
-    /// answered to (host, call).
+    /// An action on the world: a scheduled fault or repair, or a host's `lab` command, whose reply
+    /// goes to `origin` (host, call).
     Act {
         action: Action,
         origin: Option<(u16, u64)>,
     },
-    /// For one process of a member: void when that process is gone.
+    /// Input for one incarnation of a member. Dropped if that process has ended.
     Member {
         incarnation: u32,
         from: Option<ActorId>,
         input: Input,
     },
-    /// A member's clock ticks, and goes on ticking.
+    /// A member's clock tick, which schedules the next one.
     Tick {
         incarnation: u32,
     },
     Host(HostInput),
-    /// The world looks into data directories for a host's command, once their members have committed.
+    /// Reads data directories for a host's command, after their members have committed.
     Read {
         host: u16,
         call: u64,
@@ -42,16 +42,15 @@ pub(crate) enum Event {
     },
 }
 
-/// What happens at one instant, for each actor in the order of scheduling. The world's own events,
-/// which are nobody's, come first.
+/// The events of one instant, per actor in scheduling order. World events (`None`) come first.
 type Due = BTreeMap<Option<ActorId>, VecDeque<Event>>;
 
-/// Room for as many events of an actor at one instant as there are under load.
+/// Initial capacity: the number of events per actor and instant under load.
 const EVENTS: usize = 16;
 
 #[derive(Default)]
 pub(crate) struct Queue {
-    /// None is empty, and neither is any actor's part.
+    /// No instant and no actor's queue is ever empty.
     instants: BTreeMap<Micros, Due>,
 }
 
@@ -66,7 +65,7 @@ impl Queue {
         self.instants.first_key_value().map(|(time, _)| *time)
     }
 
-    /// Time of the first scheduled world event before `end`: it cuts a window.
+    /// Time of the first world event before `end`. Such an event ends a window.
     pub(crate) fn next_act_before(&self, end: Micros) -> Option<Micros> {
         let mut instants = self.instants.range(..end);
         instants.find(|(_, instant)| instant.contains_key(&None)).map(|(time, _)| *time)
@@ -86,7 +85,7 @@ impl Queue {
         act
     }
 
-    /// Takes all that is due next for one actor, if it is due before `end`.
+    /// Takes the next actor's events at the earliest instant, if that is before `end`.
     pub(crate) fn pop_before(
         &mut self,
         end: Micros,

@@ -1,5 +1,4 @@
-//! What the world knows of members, links and time, for the judge of drills and lessons. Reading it
-//! changes nothing.
+//! A read-only summary of members, links and time, used to check drills and lessons.
 
 use frame::{MemberFacts, Situation};
 

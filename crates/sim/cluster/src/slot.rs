@@ -1,4 +1,4 @@
-//! What the world keeps of each actor.
+//! The world's state for each actor.
 
 use frame::{CallView, Outcome, Role};
 use member::{ClusterVersion, DiskFile, Input, MemberConfig, MemberInfo};
@@ -29,14 +29,14 @@ impl Process {
     }
 }
 
-/// What a member's traces said last.
+/// A member's raft state according to its latest traces.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Facts {
     pub role: Role,
     pub term: u64,
     /// Id of the leader it knows, 0 for none.
     pub leader: u64,
-    /// Of its log.
+    /// Last index of its log.
     pub last_index: u64,
     pub commit: u64,
     pub applied: u64,
@@ -59,72 +59,72 @@ impl Listens {
 
 pub(crate) struct MemberSlot {
     pub(crate) id: u64,
-    /// As the lab calls it: its own name, unless another that runs has the same.
+    /// Its name in the lab: the configured name, unless another running member has it.
     pub(crate) name: String,
     pub(crate) config: MemberConfig,
-    /// The machine that it runs on: the position of its host.
+    /// Host index of the machine that it runs on.
     pub(crate) machine: u16,
     pub(crate) listens: Listens,
-    /// None for one that neither listens for its peers with TLS nor has certificates for them.
+    /// `None` if it has neither a TLS peer listener nor peer certificates.
     pub(crate) peer_tls: Option<Box<PeerTls>>,
-    /// Connections with members of later places.
+    /// Connections to members with a higher index.
     pub(crate) links: BTreeMap<u16, Link>,
-    /// Names of machines with their addresses, as its own machine knew them when it started.
+    /// Host names and addresses, as its machine knew them when it started.
     pub(crate) names: BTreeMap<String, String>,
     pub(crate) process: Process,
-    /// Counts its processes: what was meant for an earlier one is void.
+    /// Process generation. Events for an earlier one are dropped.
     pub(crate) incarnation: u32,
     /// Why it ended.
     pub(crate) reason: String,
     pub(crate) disk: Disk,
-    /// A disk of its own pace; at least the lookahead.
+    /// Overrides the disk latency. At least the lookahead.
     pub(crate) disk_latency_us: Option<Micros>,
-    /// Operations so far: position in the stream of latencies.
+    /// Number of disk operations, which indexes the random latencies.
     pub(crate) disk_ops: u64,
-    /// When the last of them is done.
+    /// When the last disk operation completes.
     pub(crate) disk_free_us: Micros,
-    /// The process began over a rotten disk and has not said anything.
+    /// The process started on a corrupt disk and has not reported anything yet.
     pub(crate) over_rot: bool,
-    /// Its disk is gone for good, and nobody may start as who it was.
+    /// Its disk is permanently lost, so it must not start under this id again.
     pub(crate) disk_is_lost: bool,
-    /// What arrived while it was paused.
+    /// Input that arrived while it was paused.
     pub(crate) backlog: Vec<Input>,
     pub(crate) facts: Facts,
     pub(crate) trace: ActorTrace,
-    /// Crashes so far: position in the stream of crash chances.
+    /// Number of crashes, which indexes the random crash effects.
     pub(crate) crashes: u64,
     /// It joins a running cluster when it starts without a log.
     pub(crate) joins: bool,
-    /// The members as this one knew them last; empty before its first word.
+    /// Its latest member list. Empty until it first reports one.
     pub(crate) membership: Vec<MemberInfo>,
     pub(crate) cluster_id: u64,
     pub(crate) cluster_version: ClusterVersion,
     /// Members of other clusters whose messages it refused since its start.
     pub(crate) strangers: std::collections::BTreeSet<u16>,
-    /// Path of its data directory on its machine; empty for one that nobody named.
+    /// Path of its data directory on its machine. Empty if none was set.
     pub(crate) data_dir: String,
-    /// What a program put into its data directory while it ran.
+    /// Files that a program wrote to its data directory while it was running.
     pub(crate) next_files: Option<Vec<DiskFile>>,
     /// The host and process that started it, when a program did.
     pub(crate) owner: Option<(u16, u64)>,
-    /// That program knows that it serves clients.
+    /// The owner has been notified that it serves clients.
     pub(crate) is_ready: bool,
 }
 
 impl MemberSlot {
-    /// That is its data directory.
+    /// Whether this is its data directory.
     pub(crate) fn uses(&self, (machine, path): &Folder) -> bool {
         self.machine == *machine && self.data_dir == *path
     }
 
-    /// Nobody else can listen there while it runs.
+    /// Whether it is running and has bound this socket.
     pub(crate) fn occupies(&self, machine: u16, socket: Socket) -> bool {
         self.machine == machine
             && self.process.is_alive()
             && self.listens.all().any(|own| own.collides(socket))
     }
 
-    /// Where the lab calls it; 0 if it listens for no client.
+    /// The port that the lab calls it on, or 0 if it has no client listener.
     pub(crate) fn client_port(&self) -> u16 {
         self.listens.clients.first().map_or(0, |socket| socket.port)
     }
@@ -176,13 +176,13 @@ const HTTP_METHOD: &str = "http";
 
 pub(crate) struct HostSlot {
     pub(crate) name: String,
-    /// The machine whose loopback it shares: its own position, or that of the first host.
+    /// The machine whose loopback it uses: its own index or the first host's.
     pub(crate) machine: u16,
-    /// In the network of machines, if there is one.
+    /// Its address, if machines have a network.
     pub(crate) address: Option<Ipv4Addr>,
-    /// Where its own programs listen.
+    /// Ports configured for its programs.
     pub(crate) ports: Vec<u16>,
-    /// Where its programs have begun to listen.
+    /// Sockets that its programs opened at run time.
     pub(crate) opened: BTreeSet<Socket>,
     pub(crate) next_wake: Option<Micros>,
     pub(crate) trace: ActorTrace,
@@ -204,17 +204,17 @@ impl HostSlot {
         }
     }
 
-    /// Where its programs listen.
+    /// All sockets that its programs listen on.
     pub(crate) fn listens(&self) -> impl Iterator<Item = Socket> {
         self.ports.iter().map(|port| Socket::any(*port)).chain(self.opened.iter().copied())
     }
 
-    /// Where the one listens who hears calls to that.
+    /// The listening socket that accepts calls to `called`.
     pub(crate) fn listener(&self, called: Socket) -> Option<Socket> {
         self.listens().find(|own| own.hears(called))
     }
 
-    /// One of its programs has begun to listen there, or does so no more.
+    /// Records that a program opened or closed a listener.
     pub(crate) fn listen(&mut self, at: Socket, is_open: bool) {
         match is_open {
             true => self.opened.insert(at),
@@ -224,7 +224,7 @@ impl HostSlot {
 
     pub(crate) fn called(&mut self, time: Micros, call: u64, endpoint: &str, method: &str) {
         let (last, view) = self.last_call.get_or_insert_default();
-        // The room of the call before: a load makes thousands of them.
+        // Reuse the previous call's strings, as a load makes thousands of calls.
         let CallView { method: mut name, endpoint: mut address, .. } = std::mem::take(view);
         name.clear();
         name.push_str(method.rsplit('/').next().unwrap_or(method));
@@ -244,7 +244,7 @@ impl HostSlot {
         }
     }
 
-    /// The newest call's answer begins with etcd's header, if it is one of API version 3.
+    /// Records the revision from the header of the latest call's reply, if it is a v3 call.
     pub(crate) fn call_revised(&mut self, call: u64, reply: &[u8]) {
         let Some((last, view)) = &mut self.last_call else { return };
         if *last == call && view.method != HTTP_METHOD {

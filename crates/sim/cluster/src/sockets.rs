@@ -1,7 +1,7 @@
-//! What `ss` shows of a machine: who listens there, and who is connected with whom.
+//! A machine's listening sockets and connections, as `ss` shows them.
 //!
-//! Each call and each stream has a connection of its own, and a member has two with each of its peers. Whoever calls does
-//! so from a port that follows from the call's number, so that both machines show the same one.
+//! Each call and stream has one connection, and a member has two per peer. The source port is
+//! derived from the call number, so both machines show the same one.
 
 use core::net::Ipv4Addr;
 
@@ -9,7 +9,7 @@ use crate::slot::MemberSlot;
 use crate::{ActorId, HostInput, Micros, OpenSocket, SocketOwner, World};
 use actor::Socket;
 
-/// Where Linux begins to count the ports of those who call, and how many there are.
+/// Linux's ephemeral port range: the first port and the count.
 const FIRST_PORT: u64 = 32_768;
 const PORTS: u64 = 28_232;
 
@@ -80,7 +80,7 @@ impl World {
         all
     }
 
-    /// With each of its peers that runs and can be reached.
+    /// A member's connections to its running, reachable peers.
     fn peer_sockets(&self, member: &MemberSlot, owner: SocketOwner) -> Vec<OpenSocket> {
         let place = |id: u64| self.member_by_id(id).map(ActorId::Member);
         let is_peer = |other: &&MemberSlot| {
@@ -109,7 +109,7 @@ impl World {
         all
     }
 
-    /// Where others find it; machines without a network have nothing but their loopback.
+    /// The machine's address, or the loopback address if there is no network.
     fn own_address(&self, machine: u16) -> Ipv4Addr {
         self.address(machine).unwrap_or(Ipv4Addr::LOCALHOST)
     }

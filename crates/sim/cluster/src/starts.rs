@@ -1,5 +1,5 @@
-//! Members that a program on a host started (`etcd ...`): their place in the world, and how the
-//! program learns of their end.
+//! Members started by a program on a host (`etcd ...`): how they get a slot in the world, and how
+//! the program learns that they have ended.
 
 use frame::{Action, Kind};
 use member::{Input, MemberConfig, MemberInfo};
@@ -11,7 +11,7 @@ use crate::slot::{Listens, MemberSlot};
 use crate::{ActorId, DataDir, HostInput, MemberEnd, MemberNews, MemberStart, Micros, World};
 use actor::Socket;
 
-/// What a command line says of who somebody is, and everything else as these flags have it.
+/// Takes the member's identity from its command line (`said`) and all other settings from `flags`.
 fn with_flags(flags: Option<&MemberConfig>, said: MemberConfig) -> MemberConfig {
     let Some(flags) = flags else { return said };
     MemberConfig {
@@ -29,7 +29,7 @@ fn with_flags(flags: Option<&MemberConfig>, said: MemberConfig) -> MemberConfig 
 }
 
 impl World {
-    /// Starts a member in the name of process number `process` of a host.
+    /// Starts a member on behalf of the host's process `process`.
     pub(crate) fn start_member(
         &mut self,
         time: Micros,
@@ -90,7 +90,7 @@ impl World {
             let token = &start.config.initial_cluster_token;
             slot.id = member::id::member_id(start.config.peer_urls(), token, None);
         } else if let Some(id) = member::id_on_disk(&slot.disk.contents()) {
-            // Whoever was restored or copied is who its log says.
+            // With restored or copied data, the WAL determines the id.
             slot.id = id;
         }
         let sockets = |addresses: &[String]| {
@@ -110,7 +110,7 @@ impl World {
             self.members[usize::from(actor)].owner = None;
             return Err(MemberEnd::Unfounded { reason });
         }
-        // Whoever joins knows the others before its log says a word of them.
+        // A joining member knows its peers before its log has any entries about them.
         let slot = &mut self.members[usize::from(actor)];
         if let Some(join) = &slot.config.join {
             slot.membership.clone_from(&join.members);
@@ -119,7 +119,7 @@ impl World {
         Ok(())
     }
 
-    /// Whether the member that is to start goes on with a log.
+    /// Whether the member about to start has an existing WAL.
     fn has_log(&self, dir: &Folder, start: &MemberStart) -> bool {
         let is_known = self.wal_dirs.get(dir) == start.wal_dir.as_ref();
         match &start.wal_dir {
@@ -131,7 +131,7 @@ impl World {
         }
     }
 
-    /// Nobody may listen there, and it must be an address of that machine.
+    /// Checks that the address belongs to the machine and is free.
     fn check_address(&self, machine: u16, address: &str) -> Result<(), String> {
         let Some(socket) = Socket::parse(address) else { return Ok(()) };
         let failed = |why: &str| Err(format!("listen tcp {address}: bind: {why}"));
@@ -144,9 +144,9 @@ impl World {
         }
     }
 
-    /// The place in the picture of a member that starts: that of whoever ran on the same directory, or
-    /// had its name, and is gone; else a new one. Two that run may have one name, as in etcd; then the
-    /// lab tells the second by its port.
+    /// Picks the slot for a starting member: that of a stopped member with the same directory or
+    /// name, or else a new one. As in etcd, two running members may share a name. The lab then
+    /// appends the port to the second one's.
     fn place_of(&mut self, dir: &Folder, start: &MemberStart) -> u16 {
         let name = &start.config.name;
         let gone = |slot: &&MemberSlot| !slot.process.is_alive();
@@ -186,8 +186,8 @@ impl World {
         }
     }
 
-    /// SIGSTOP or SIGCONT to the member of a process, as somebody at the page would do it. It takes its time,
-    /// since the member may be ahead by a window.
+    /// Sends SIGSTOP or SIGCONT to a process's member, like the page's action. It is delayed
+    /// because the member may be one window ahead.
     pub(crate) fn pause_member(&mut self, time: Micros, host: u16, process: u64, is_paused: bool) {
         let owner = Some((host, process));
         let Some(slot) = self.members.iter().find(|slot| slot.owner == owner) else { return };
@@ -197,15 +197,15 @@ impl World {
         self.queue.push(at, None, Event::Act { action, origin: None });
     }
 
-    /// The process of a member that was paused or resumed is what its machine shows.
+    /// Notifies the owning host that a member was paused or resumed.
     pub(crate) fn tell_paused(&mut self, time: Micros, actor: u16, is_paused: bool) {
         let Some((host, process)) = self.members[usize::from(actor)].owner else { return };
         let input = HostInput::MemberPaused { process, is_paused };
         self.queue.push(time, Some(ActorId::Host(host)), Event::Host(input));
     }
 
-    /// The program that runs a member hears that it is ready: once it knows a leader, and the cluster knows
-    /// where it serves clients.
+    /// Notifies the owning program once the member knows a leader and has published its client
+    /// URLs.
     pub(crate) fn tell_ready(&mut self, time: Micros, actor: u16) {
         let slot = &mut self.members[usize::from(actor)];
         let is_known = |member: &MemberInfo| member.id == slot.id && !member.client_urls.is_empty();
@@ -225,7 +225,7 @@ impl World {
         self.queue.push(at, Some(ActorId::Host(host)), Event::Host(input));
     }
 
-    /// The program whose member this was hears of its end.
+    /// Notifies the owning program that its member has ended.
     pub(crate) fn tell_owner(&mut self, time: Micros, actor: u16, end: MemberEnd) {
         if let Some(owner) = self.members[usize::from(actor)].owner.take() {
             self.tell_end(time, owner, end);

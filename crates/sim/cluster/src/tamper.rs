@@ -1,5 +1,5 @@
-//! Planted faults: what no etcd survives, put in at the world's edges to show that the checkers catch
-//! it. Without one nothing here does anything.
+//! Injected bugs: faults that etcd cannot tolerate, added at the world's boundaries to show that
+//! the checkers detect them. Inactive unless one is configured.
 
 use std::collections::BTreeMap;
 
@@ -18,30 +18,31 @@ use crate::messages::OpenCall;
 /// Faults outside of Raft's assumptions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Planted {
-    /// A crash also takes this many bytes that a sync had promised to keep.
+    /// A crash also loses this many synced bytes.
     LyingDisk { bytes: usize },
-    /// In every so-manieth append with entries, the last byte of the message is changed.
+    /// Changes one byte in every `every`th append that has entries.
     TamperedEntry { every: u64 },
-    /// Every so-manieth linearizable read is answered with what it was answered the first time.
+    /// Every `every`th linearizable read gets the response that the same request got the first
+    /// time.
     StaleRead { every: u64 },
-    /// In every so-manieth serializable read with pairs, the last pair's value is another.
+    /// Changes the last value in every `every`th non-empty serializable read.
     WrongValue { every: u64 },
-    /// Every so-manieth watch response with events loses its first event.
+    /// Every `every`th watch response with events loses its first event.
     DroppedEvent { every: u64 },
-    /// Every so-manieth watch response with events comes twice.
+    /// Every `every`th watch response with events is delivered twice.
     DoubledEvent { every: u64 },
-    /// Leases are granted for this part of the time that the client is told.
+    /// Leases are granted for this percentage of the TTL reported to the client.
     LeaseTtl { percent: i64 },
-    /// Transactions come without their compares, as from a client that forgets them.
+    /// Removes the compares from transactions, as if the client forgot them.
     NoCompares,
-    /// Cuts never heal.
+    /// Partitions never heal.
     NoHealing,
-    /// The members have a bug of their own.
+    /// A bug injected into the members themselves.
     Member(PlantedBug),
 }
 
 impl Planted {
-    /// Each kind once, as a command line names it.
+    /// One bug of each kind, with its command-line name.
     pub fn all() -> Vec<(String, Planted)> {
         let of_world = [
             ("lying-disk", Planted::LyingDisk { bytes: 400 }),
@@ -64,13 +65,13 @@ impl Planted {
     }
 }
 
-/// The shortest lease that is granted (L2).
+/// The minimum lease TTL.
 const TTL_S_MIN: i64 = 2;
 
-/// What planted faults remember.
+/// State of the injected bugs.
 #[derive(Default)]
 pub(crate) struct Tampering {
-    /// Chances to do something so far.
+    /// Number of opportunities to tamper.
     count: u64,
     /// Open calls that may be tampered with: (host, call) to method and request.
     asked: BTreeMap<(u16, u64), (String, Bytes)>,
@@ -86,7 +87,7 @@ impl Tampering {
 }
 
 impl World {
-    /// A raft append on its way.
+    /// Tampers with a raft append.
     pub(crate) fn tamper_append(&mut self, bytes: Bytes, label: &member::PeerLabel) -> Bytes {
         let Some(Planted::TamperedEntry { every }) = self.options.planted else { return bytes };
         if label.kind != MessageKind::Append || label.entries == 0 {
@@ -103,7 +104,7 @@ impl World {
         bytes.into()
     }
 
-    /// A unary request on its way.
+    /// Tampers with a unary request.
     pub(crate) fn tamper_request(
         &mut self,
         call: (u16, u64),
@@ -129,7 +130,7 @@ impl World {
         }
     }
 
-    /// The answer to a unary request.
+    /// Tampers with the reply to a unary request.
     pub(crate) fn tamper_reply(&mut self, open: &OpenCall, reply: Bytes) -> Bytes {
         let Some(planted) = self.options.planted else { return reply };
         let asked = self.tampering.asked.remove(&(open.host, open.host_call));
@@ -168,13 +169,13 @@ impl World {
         response.encode_to_vec().into()
     }
 
-    /// A message of a stream's answer: itself, changed or doubled.
+    /// Passes on, changes or duplicates a stream response.
     pub(crate) fn tamper_message(&mut self, message: Bytes) -> Vec<Bytes> {
         let every = match self.options.planted {
             Some(Planted::DroppedEvent { every } | Planted::DoubledEvent { every }) => every,
             _ => return vec![message],
         };
-        // A keep-alive's answer has nothing where a watch has its events.
+        // A keep-alive response decodes as a watch response without events.
         let Ok(mut response) = WatchResponse::decode(message.clone()) else { return vec![message] };
         if response.events.is_empty() || !self.tampering.is_due(every) {
             return vec![message];
@@ -187,7 +188,7 @@ impl World {
     }
 }
 
-/// The client is told the time that it asked for.
+/// Reports the requested TTL to the client, hiding the changed one.
 fn lease_reply(request: Bytes, reply: Bytes) -> Bytes {
     let asked = LeaseGrantRequest::decode(request).map(|request| request.ttl);
     match (asked, LeaseGrantResponse::decode(reply.clone())) {

@@ -1,12 +1,12 @@
-//! The trace hash: one number for everything that was delivered to and came out of every actor.
+//! The trace hash: one number that covers every input and output of every actor.
 //!
-//! Each turn has a hash, computed where the actor runs; each actor has one over those of its turns, in
-//! order; the run's is taken over those of the actors, by name. Equal hashes mean equal runs, in whatever
-//! windows, workers or hosts they were computed.
-//! Integers are fed little-endian and lengths as 64 bits, so that 32- and 64-bit builds agree.
+//! Each turn is hashed where the actor runs. An actor's hash covers its turns in order, and the
+//! run's hash covers the actors by name. Equal hashes mean equal runs, regardless of windows,
+//! workers or platform. Integers are fed little-endian and lengths as 64 bits, so that 32- and
+//! 64-bit builds agree.
 //!
-//! Since each actor has a hash of its own, nothing has to be merged while a run goes on, a member that was
-//! replayed elsewhere can be compared by itself, and a trap loses none: they are kept with the world.
+//! With one hash per actor, nothing is merged during a run and a member replayed elsewhere can be
+//! compared alone. The world stores the hashes, so a trap loses none.
 
 use std::hash::{Hash, Hasher};
 
@@ -16,7 +16,7 @@ use xxhash_rust::xxh3::{Xxh3, xxh3_64, xxh3_64_with_seed};
 
 use crate::Micros;
 
-/// The hash of one turn: its time, everything delivered and everything that came out.
+/// The hash of one turn: its time, inputs and outputs.
 pub(crate) struct TurnTrace(PortableHasher);
 
 impl TurnTrace {
@@ -34,7 +34,7 @@ impl TurnTrace {
     }
 }
 
-/// What came of a member's turn.
+/// The result of a member's turn.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct TurnDone {
     pub outputs: Vec<Output>,
@@ -43,7 +43,7 @@ pub struct TurnDone {
 }
 
 impl TurnDone {
-    /// Lets the member take its turn.
+    /// Runs one turn of the member.
     pub fn of(member: &mut Member, time: Micros, inputs: Vec<Input>) -> Self {
         let trace = TurnTrace::begin(time, &inputs);
         let outputs = member.turn(time, inputs);
@@ -82,10 +82,10 @@ pub(crate) fn run_digest<'a>(actors: impl Iterator<Item = (&'a str, u64)>) -> u6
     state.finish()
 }
 
-/// XXH3 fed the same bytes on every platform. Most of them come as single integers: those are gathered
-/// first, because feeding each by itself costs more than the hash does.
+/// XXH3 with the same input bytes on every platform. Most input is single integers, which are
+/// buffered because feeding them one by one costs more than the hashing.
 struct PortableHasher {
-    /// None while everything fits what is gathered, as it does in most turns.
+    /// `None` while all input fits in the buffer, as it does in most turns.
     state: Option<Box<Xxh3>>,
     gathered: [u8; GATHERED_BYTES_MAX],
     len: usize,

@@ -1,4 +1,4 @@
-//! What a frame shows of the world. Reading it changes nothing.
+//! A read-only view of the world for frames.
 
 use core::net::Ipv4Addr;
 
@@ -9,13 +9,13 @@ use crate::flights::FlightRecord;
 use crate::slot::{Facts, MemberSlot, Process};
 use crate::{ActorId, Micros, World};
 
-/// Lines of the event log in a frame, and flights.
+/// Maximum event log lines and flights in a frame.
 const LOG_LINES: usize = 60;
 const FLIGHTS: usize = 96;
 
 impl World {
-    /// The world's part of a frame. `statuses` are the members' own, by position; `linger_us` is
-    /// how long arrived messages stay in the picture.
+    /// The world's part of a frame. `statuses` are the members' own reports, by index. `linger_us`
+    /// is how long delivered messages stay in the diagram.
     pub fn view(&self, statuses: &[MemberStatus], linger_us: Micros) -> Frame {
         let mut flights: Vec<Flight> = self
             .flights
@@ -40,7 +40,7 @@ impl World {
         }
     }
 
-    /// A message that is worth watching is under way, between members or to or from a program.
+    /// Whether any peer or client message other than a heartbeat is in flight.
     pub fn has_traffic(&self) -> bool {
         self.flights.has_traffic(self.now())
     }
@@ -50,7 +50,7 @@ impl World {
         self.hosts[usize::from(host)].last_call.as_ref().map(|(_, view)| view.clone())
     }
 
-    /// A machine's address, where it has one of its own.
+    /// A machine's address, if it has one.
     pub fn address(&self, host: u16) -> Option<Ipv4Addr> {
         self.hosts[usize::from(host)].address
     }
@@ -63,7 +63,7 @@ impl World {
         }
     }
 
-    /// The release that a member says it is.
+    /// The version that a member reports.
     pub fn release(&self, actor: u16) -> String {
         self.members[usize::from(actor)].config.version()
     }
@@ -77,7 +77,7 @@ impl World {
         self.members.len()
     }
 
-    /// What a member's traces said last.
+    /// A member's raft state according to its latest traces.
     pub fn facts(&self, actor: u16) -> Facts {
         self.members[usize::from(actor)].facts
     }
@@ -86,12 +86,12 @@ impl World {
         self.members[usize::from(actor)].process
     }
 
-    /// The member that runs as leader of the highest term and that a majority may follow.
+    /// The live leader with the highest term.
     pub fn leader(&self) -> Option<u16> {
         self.leader_among(|_| true)
     }
 
-    /// A restored member leads a cluster of its own beside the others.
+    /// The leader among the selected members. A restored member may lead a separate cluster.
     fn leader_among(&self, is_one: impl Fn(&MemberSlot) -> bool) -> Option<u16> {
         (0..self.members.len() as u16)
             .filter(|at| is_one(&self.members[usize::from(*at)]))
@@ -100,7 +100,8 @@ impl World {
             .max_by_key(|at| self.facts(*at).term)
     }
 
-    /// Whom a look asks, of those that can answer: the leader or, without one, who applied most.
+    /// The member that answers a look: the leader or, without one, the member with the highest
+    /// applied index. Only those that `can_answer` count.
     pub fn best_informed(&self, can_answer: impl Fn(u16) -> bool) -> Option<u16> {
         let leader = self.leader().filter(|leader| can_answer(*leader));
         let applied = |at: &u16| (self.facts(*at).applied, u16::MAX - at);
@@ -108,7 +109,7 @@ impl World {
         leader.or_else(|| all.filter(|at| can_answer(*at)).max_by_key(applied))
     }
 
-    /// The cluster's members as this one knew them last; empty before its first word.
+    /// This member's latest member list. Empty until it first reports one.
     pub fn membership(&self, actor: u16) -> &[MemberInfo] {
         &self.members[usize::from(actor)].membership
     }
@@ -137,11 +138,11 @@ impl World {
             && facts.applied >= leads.commit
     }
 
-    /// The client port that `lab wait` means: of a URL, of a member, or of `m4` and the like, which may
-    /// only be on their way.
+    /// The client port for a `lab wait` target: a URL, a member, or a name such as `m4` that may
+    /// not have started yet.
     ///
     /// # Errors
-    /// The command's one line.
+    /// The command's one-line error.
     pub fn port_by_target(&self, target: &str) -> Result<u16, String> {
         if let Some((_, port)) = target.trim_end_matches('/').rsplit_once(':') {
             return port.parse().map_err(|_| format!("no port in '{target}'"));
@@ -182,7 +183,7 @@ impl World {
         text
     }
 
-    /// What is cut between members or, where machines have addresses of their own, between those.
+    /// The blocked links between members or, if machines have addresses, between machines.
     fn cuts(&self) -> Vec<String> {
         let (count, actor): (usize, fn(u16) -> ActorId) = match self.has_network() {
             true => (self.hosts.len(), ActorId::Host),
@@ -217,7 +218,7 @@ impl World {
             id: slot.id,
             cluster_id: slot.cluster_id,
             peers: peers(&slot.membership),
-            // A process that is gone has no role, whatever it was last.
+            // An ended process has no role.
             role: if slot.process.is_alive() { status_now.role } else { Role::Follower },
             status: status(slot.process),
             reason: slot.reason.clone(),

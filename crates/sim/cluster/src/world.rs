@@ -1,11 +1,12 @@
-//! The world: it owns time and order, and hands each actor what is due.
+//! The world: a conservative discrete-event scheduler that owns virtual time and event order.
 //!
-//! [`World::plan`] cuts the next conservative window: every event before its end, by actor.
-//! Nothing that an actor does inside a window can reach another inside it, since no link and no
-//! disk is faster than the lookahead; so all actors may run their part at once, wherever they
-//! live. [`World::absorb`] takes their outputs, puts them in order of (time, actor) and schedules
-//! what follows. The cut into windows changes nothing that anyone can see.
-//! What no window depends on is left for [`World::catch_up`], which may run while members compute.
+//! [`World::plan`] builds the next window: all events before its end, grouped by actor. No link or
+//! disk is faster than the lookahead, so no actor can affect another within a window, and all
+//! actors can run in parallel. [`World::absorb`] sorts their outputs by (time, actor) and schedules
+//! the resulting events. Window boundaries have no observable effect.
+//!
+//! Work that no window depends on is left for [`World::catch_up`], which may run while members
+//! compute.
 
 use std::collections::BTreeMap;
 
@@ -28,22 +29,23 @@ use crate::tamper::{Planted, Tampering};
 use crate::trace::{TurnDone, TurnTrace, run_digest};
 use crate::{ActorId, HostInput, HostOutput, Micros};
 
-/// How a world is made.
+/// Settings of a world.
 #[derive(Clone, Debug)]
 pub struct WorldOptions {
     pub seed: u64,
     pub network: NetworkOptions,
     /// Time from issuing a disk operation to its completion; at least the lookahead's minimum.
     pub disk_latency_us: Micros,
-    /// Most by which a crash may tear unsynced writes; 0: all unsynced bytes are lost.
+    /// Whether unsynced writes may partly survive a crash. If false, all unsynced bytes are lost.
     pub crash_keeps_torn_tail: bool,
-    /// How many of a hundred votes are followed by the voter's death, a moment after and for a moment.
+    /// Percentage of votes after which the voter crashes and soon restarts.
     pub crash_after_vote_percent: u32,
-    /// How many of a hundred starts that write something are cut off among those writes.
+    /// Percentage of starts that crash between their startup writes.
     pub crash_at_start_percent: u32,
-    /// A fault that no etcd survives, for tests that show the checkers catch it.
+    /// An injected bug, for tests that show that the checkers detect it.
     pub planted: Option<Planted>,
-    /// For members that programs start: what stands in place of their command lines, but for who they are.
+    /// For members started by programs: settings that override the command line, except for the
+    /// member's identity.
     pub flags: Option<Box<MemberConfig>>,
 }
 
@@ -69,14 +71,14 @@ pub struct Turn<T> {
     pub items: Vec<T>,
 }
 
-/// What one actor has to do in a window.
+/// One actor's turns in a window.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Batch<T> {
     pub actor: u16,
     pub turns: Vec<Turn<T>>,
 }
 
-/// A stretch of virtual time that all actors may run at once.
+/// A span of virtual time in which all actors can run in parallel.
 #[derive(Clone, Debug, Default)]
 pub struct Window {
     pub start: Micros,
@@ -86,24 +88,24 @@ pub struct Window {
     pub hosts: Vec<Batch<HostInput>>,
 }
 
-/// How a member's process came out of its batch.
+/// The result of a member's batch.
 #[derive(Clone, Debug, PartialEq)]
 pub struct MemberAnswer {
     pub actor: u16,
     /// The inputs as they were sent.
     pub inputs: Vec<Turn<Input>>,
-    /// What came of each turn that was completed, in the order of the inputs.
+    /// The result of each completed turn, in input order.
     pub done: Vec<TurnDone>,
     /// The text of the trap that ended the batch, if one did.
     pub trap: Option<String>,
 }
 
-/// A host's turns: those it was given and those it took for its own timers.
+/// A host's turns, both for its inputs and for its timers.
 #[derive(Clone, Debug, PartialEq)]
 pub struct HostAnswer {
     pub actor: u16,
     pub turns: Vec<HostTurn>,
-    /// When it wants a turn of its own next.
+    /// When its next timer is due.
     pub next_wake: Option<Micros>,
 }
 
@@ -117,16 +119,16 @@ pub struct HostTurn {
     pub digest: u64,
 }
 
-/// Something that a world's owner must act on.
+/// An event that the world's owner must handle.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Notice {
-    /// A member's process started: its actor must be made anew before its next batch.
+    /// A member's process started. Its actor must be recreated before its next batch.
     Started { actor: u16 },
     /// A member's process is gone; its actor may be dropped.
     Ended { actor: u16 },
-    /// A host's `lab` command about time, for whoever paces the lab.
+    /// A host's `lab` command that controls time, for the pacer.
     Time(Action),
-    /// Something that a console shows or asks for ([`HostOutput::Print`] and all that follow it there).
+    /// A console's output or request ([`HostOutput::Print`] and the console variants after it).
     Console(HostOutput),
 }
 
@@ -140,13 +142,13 @@ pub struct World {
     pub(crate) hosts: Vec<HostSlot>,
     /// Data directories that no member uses now.
     pub(crate) data_dirs: BTreeMap<Folder, Disk>,
-    /// Where the log of a data directory lies, if not in it (`--wal-dir`).
+    /// The separate WAL directory of a data directory (`--wal-dir`).
     pub(crate) wal_dirs: BTreeMap<Folder, String>,
     pub(crate) calls: BTreeMap<CallId, OpenCall>,
     /// The same calls by (host, the host's own number).
     pub(crate) host_calls: BTreeMap<(u16, u64), CallId>,
     pub(crate) next_call: CallId,
-    /// What a cut holds up on connections: from whom to whom, in the order of sending.
+    /// Connection data blocked by a partition: (sender, receiver, event) in send order.
     pub(crate) held: Vec<(ActorId, ActorId, Event)>,
     pub(crate) flights: Flights,
     pub(crate) log: EventLog,
@@ -156,10 +158,10 @@ pub struct World {
     pub(crate) waits: Vec<Wait>,
     events: u64,
     pub(crate) disk_tally: DiskTally,
-    /// Votes given so far.
+    /// Number of votes cast.
     pub(crate) votes: u64,
     pub(crate) tampering: Tampering,
-    /// How many losses the event log has.
+    /// Number of losses already in the event log.
     losses_told: usize,
 }
 
@@ -167,7 +169,7 @@ pub struct World {
 pub(crate) struct Wait {
     pub(crate) host: u16,
     pub(crate) call: u64,
-    /// Whoever listens there, or all that run.
+    /// The client port to wait for, or `None` for all running members.
     pub(crate) port: Option<u16>,
 }
 
@@ -231,13 +233,13 @@ impl World {
         self.events
     }
 
-    /// Time of the next thing that happens by itself.
+    /// Time of the next scheduled event or timer.
     pub fn next_time(&self) -> Option<Micros> {
         let wakes = self.hosts.iter().filter_map(|host| host.next_wake);
         self.queue.next_time().into_iter().chain(wakes).min()
     }
 
-    /// Nothing happens up to `time`: the clock moves there.
+    /// Advances the clock to `time`. No event may be due by then.
     pub fn idle_until(&mut self, time: Micros) {
         debug_assert!(self.next_time().is_none_or(|next| next > time), "events would be skipped");
         self.now = self.now.max(time);
@@ -252,12 +254,12 @@ impl World {
         self.notices.push(notice);
     }
 
-    /// An input for a host, delivered with the next window. What a person types comes this way.
+    /// Queues an input for a host for the next window. User input arrives this way.
     pub fn tell_host(&mut self, host: u16, input: HostInput) {
         self.queue.push(self.now + 1, Some(ActorId::Host(host)), Event::Host(input));
     }
 
-    /// Schedules a fault or cure. Times in the past mean now.
+    /// Schedules a fault or repair. A time in the past means now.
     pub fn schedule(&mut self, time: Micros, action: Action) {
         let event = Event::Act { action, origin: None };
         self.queue.push(time.max(self.now + 1), None, event);
@@ -268,8 +270,8 @@ impl World {
         self.options.network.latency_us.min(self.options.disk_latency_us)
     }
 
-    /// Cuts the next window, of at most `width_us` and the lookahead, up to `limit` inclusive.
-    /// None when nothing is due by then.
+    /// Builds the next window, no wider than `width_us` or the lookahead and up to `limit`
+    /// inclusive. `None` if no event is due by then.
     pub fn plan(&mut self, limit: Micros, width_us: Micros) -> Option<Window> {
         loop {
             let start = self.next_time().filter(|time| *time <= limit)?;
@@ -298,7 +300,7 @@ impl World {
         };
         match &action {
             Action::Wait { .. } | Action::Settle => self.wait(start, action, origin),
-            // A console has its answer before the time may stand still.
+            // Reply to the console first, because the action may pause time.
             action if action.is_about_time() && origin.is_some() => {
                 self.lab_reply(start, origin, Ok(String::new()));
                 let event = Event::Act { action: action.clone(), origin: None };
@@ -346,7 +348,7 @@ impl World {
         window
     }
 
-    /// What a member gets of an event, if anything. Its clock goes on ticking.
+    /// The input that an event gives a member, if any. A tick also schedules the next one.
     fn due(&mut self, time: Micros, to: u16, event: Event) -> Option<Input> {
         match event {
             Event::Member { incarnation, from, input } => {
@@ -366,7 +368,7 @@ impl World {
         }
     }
 
-    /// What becomes of an input whose process may be gone or stopped in its tracks.
+    /// Returns the input unless the process has ended, is paused or is partitioned from the sender.
     fn deliverable(
         &mut self,
         time: Micros,
@@ -384,7 +386,7 @@ impl World {
         if let Some(from) = from
             && self.network.is_cut(from, ActorId::Member(to))
         {
-            // Members' datagrams are lost, and a client's connection keeps what was on its way.
+            // Raft messages are lost, but a client connection keeps its data.
             if matches!(from, ActorId::Host(_)) {
                 let event = Event::Member { incarnation, from: Some(from), input };
                 self.held.push((from, ActorId::Member(to), event));
@@ -398,7 +400,7 @@ impl World {
         Some(input)
     }
 
-    /// Nobody is there to take it: a caller's connection is refused, the rest is lost.
+    /// Handles input for an ended process: a new call is refused and other input is dropped.
     fn bounce(&mut self, time: Micros, input: Input) {
         let (Input::Call { call, .. } | Input::Open { call, .. }) = input else { return };
         let Some(open) = self.take_call(call) else { return };
@@ -409,7 +411,7 @@ impl World {
         }
     }
 
-    /// Takes what the actors did in a window, in any order.
+    /// Takes the actors' results for a window, in any order.
     pub fn absorb(&mut self, window: &Window, members: Vec<MemberAnswer>, hosts: Vec<HostAnswer>) {
         let mut turns: Vec<(Micros, ActorId, Done)> = Vec::new();
         for answer in members {
@@ -447,8 +449,8 @@ impl World {
         self.flights.forget_before(self.now);
     }
 
-    /// Judges what was seen and puts into files what disks have finished. To be called after
-    /// [`World::absorb`], before anybody looks at either.
+    /// Checks the queued observations and applies completed disk operations. Call this after
+    /// [`World::absorb`], before reading violations or files.
     pub fn catch_up(&mut self) {
         self.checkers.catch_up();
         self.members.iter_mut().for_each(|slot| slot.disk.catch_up());
@@ -465,7 +467,7 @@ impl World {
     fn member_turn(&mut self, time: Micros, actor: u16, inputs: Vec<Input>, done: TurnDone) {
         let slot = &mut self.members[usize::from(actor)];
         if !slot.process.is_alive() {
-            // It ended earlier in this window: what came after found nobody.
+            // The process ended earlier in this window, so later input has no receiver.
             for input in inputs {
                 self.bounce(time, input);
             }
@@ -487,7 +489,7 @@ impl World {
             let is_first_write = starts && matches!(output, Output::Disk { op: 0, .. });
             self.member_output(time, actor, output);
             if is_first_write {
-                // etcd makes or mends its files before it does anything else.
+                // etcd creates or repairs its files before it does anything else.
                 self.members[usize::from(actor)].disk.finish();
             }
         }
@@ -639,7 +641,7 @@ impl World {
         }
     }
 
-    /// The hash of everything delivered and done so far.
+    /// The hash of all inputs and outputs up to now.
     pub fn trace_hash(&self) -> u64 {
         let members = self.members.iter().map(|s| (s.name.as_str(), s.trace.digest()));
         let hosts = self.hosts.iter().map(|s| (s.name.as_str(), s.trace.digest()));
@@ -651,24 +653,23 @@ impl World {
         self.members[usize::from(actor)].trace.digest()
     }
 
-    /// From here on, which must be before anything runs, what clients see is judged against the
-    /// applied log. The members must tell it ([`MemberConfig::tells_entries`]).
+    /// Enables checking of client responses against the applied log. Must be called before anything
+    /// runs, and members must trace their entries ([`MemberConfig::tells_entries`]).
     pub fn judge_clients(&mut self) {
         self.checkers.judge_clients();
     }
 
-    /// What happened so far, in numbers.
+    /// Counts of the run's events.
     pub fn tally(&self) -> Tally {
         self.checkers.tally()
     }
 
-    /// Gives a member that does not run another `--initial-cluster`: what its operator would do whose
-    /// first try to join was refused.
+    /// Changes a stopped member's `--initial-cluster`, as an operator would after a refused join.
     pub fn set_initial_cluster(&mut self, actor: u16, initial_cluster: Vec<PeerConfig>) {
         self.members[usize::from(actor)].config.initial_cluster = initial_cluster;
     }
 
-    /// Writes that people were told are done, and that their own deeds have taken away.
+    /// Acknowledged writes that were lost through user actions.
     pub fn losses(&self) -> &[Loss] {
         self.checkers.lost()
     }

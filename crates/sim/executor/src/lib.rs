@@ -1,12 +1,12 @@
-//! The one executor of client code: single-threaded, deterministic, driven from outside.
+//! The executor for client code: single-threaded, deterministic and driven by its caller.
 //!
-//! Console processes (`etcdctl`, pipes, loops) are written as `async` functions. This executor polls
-//! them in strict first-in first-out order of their wake-ups, and nothing wakes them but each other,
-//! a [`Clock`] that the caller advances, and completions that the caller fires. There is no
-//! reactor, no thread and no real time, so a run is a function of its inputs.
+//! Console processes (`etcdctl`, pipes, loops) are `async` functions, polled in strict first-in
+//! first-out order of their wake-ups. They are woken only by each other, by a [`Clock`] that the
+//! caller advances, and by completions that the caller fires. There is no reactor, thread or real
+//! time, so a run is a function of its inputs.
 //!
-//! It mirrors nothing in etcd; it stands where Go's scheduler stands for the real etcdctl. It leaves
-//! out priorities, blocking calls and anything `Send`.
+//! It takes the role that Go's scheduler has for the real etcdctl. It has no priorities, blocking
+//! calls or `Send` support.
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, VecDeque};
@@ -48,7 +48,7 @@ struct Task {
 
 struct TaskWaker {
     id: TaskId,
-    /// True while the id stands in the queue: many wake-ups make one poll.
+    /// True while the id is in the queue, so that several wake-ups cause one poll.
     queued: AtomicBool,
     ready: Arc<Mutex<VecDeque<TaskId>>>,
 }
@@ -278,7 +278,7 @@ impl<T> Future for Completion<T> {
     }
 }
 
-/// Nobody reads the pipe any more (EPIPE).
+/// The pipe has no readers left (EPIPE).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct BrokenPipe;
 
@@ -292,7 +292,7 @@ struct PipeState {
 }
 
 impl PipeState {
-    /// Everyone who waits looks again; whoever still cannot go on registers anew, in order.
+    /// Wakes all waiters. Those that still cannot proceed register again, in order.
     fn wake_all(pipe: &Rc<RefCell<PipeState>>) {
         let waiting = std::mem::take(&mut pipe.borrow_mut().waiting);
         waiting.into_iter().for_each(Waker::wake);
@@ -443,7 +443,7 @@ mod tests {
     }
 
     #[test]
-    fn a_killed_task_drops_what_it_holds_and_its_timer() {
+    fn a_killed_task_drops_its_resources_and_timer() {
         let (executor, clock) = (Executor::new(), Clock::default());
         let (completer, waiting) = completion::<u32>();
         let task_clock = clock.clone();

@@ -1,7 +1,7 @@
-//! What a person can do to a cluster and to time, beside typing commands.
+//! User actions on the cluster and on time, other than typed commands.
 //!
-//! A click is a command: each action that has one is echoed as the `lab` command line that does
-//! the same ([`Action::as_command`]), and `parse_lab_words` reads that line back.
+//! A click is echoed as the equivalent `lab` command line ([`Action::as_command`]), and
+//! `parse_lab_words` parses that line back.
 
 use serde::{Deserialize, Serialize};
 
@@ -42,17 +42,17 @@ impl Kind {
     }
 }
 
-/// What is wrong with a member's disk.
+/// A fault of a member's disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum DiskFault {
-    /// Each operation takes so long at most; not all take equally long.
+    /// Each operation takes a random time up to this latency.
     Slow { latency_ms: u32 },
-    /// Room for so many more bytes.
+    /// Only this many more bytes can be written.
     Full { room_bytes: u64 },
-    /// One bit of a file is another; a restart will see it. Without a place one is drawn.
+    /// Flips one bit, which the member notices at its next start. `None` picks a random bit.
     Rot { bit: Option<u64> },
-    /// All is well again. What rotted is as it was, unless the member has written since.
+    /// Removes all faults. Flipped bits are restored unless the member has overwritten them.
     Heal,
 }
 
@@ -76,7 +76,7 @@ pub enum Speed {
     Ppm(u64),
     /// As fast as this machine can.
     Max,
-    /// 1x when nothing happens, slow enough to see it when something does.
+    /// 1x when idle, and slow enough to follow when there is activity.
     Auto,
 }
 
@@ -111,7 +111,7 @@ pub enum Action {
         kind: Kind,
         member: String,
     },
-    /// Members of different groups cannot talk; who is not named reaches everyone.
+    /// A network partition between the groups. Members that are not named reach all others.
     Cut {
         groups: Vec<Vec<String>>,
     },
@@ -120,29 +120,29 @@ pub enum Action {
         from: Vec<String>,
         to: Vec<String>,
     },
-    /// Mends all cuts.
+    /// Heals all partitions.
     Heal,
     Disk {
         member: String,
         fault: DiskFault,
     },
-    /// A stopped member gets the program of another release, such as `3.6`.
+    /// Switches a stopped member to another release, such as `3.6`.
     Upgrade {
         member: String,
         release: String,
     },
-    /// A machine's wall clock goes forward or back at once; nothing that counts ticks notices.
+    /// Moves a machine's wall clock forward or back. Tick-based timers are unaffected.
     Clock {
         machine: String,
         by_s: i64,
     },
-    /// A machine is gone with all that was on it; an empty one takes its name and address.
+    /// Destroys a machine. An empty one takes over its name and address.
     Lose {
         machine: String,
     },
     Play,
     Hold,
-    /// Runs to that moment and holds.
+    /// Runs until that time and pauses.
     Run {
         until_ms: u64,
     },
@@ -158,7 +158,7 @@ pub enum Action {
     },
     /// Replies once every running member answers /health.
     Settle,
-    /// Lists members, cuts and time, for `lab status`.
+    /// Lists members, partitions and time, for `lab status`.
     Status,
 }
 
@@ -214,7 +214,7 @@ impl Action {
     }
 }
 
-/// `0.05` for 50_000 ppm: the shortest decimal that says the same.
+/// The shortest exact decimal: `0.05` for 50_000 ppm.
 fn ppm_text(ppm: u64) -> String {
     let (whole, rest) = (ppm / 1_000_000, ppm % 1_000_000);
     if rest == 0 {

@@ -1,20 +1,20 @@
-//! What the page asks machines with Kubernetes, and what they tell. The conductor carries both as bytes that it does
-//! not read, so that nobody pays for them whose machines have none.
+//! The page's queries to machines with Kubernetes, and their replies. The conductor passes both on
+//! as opaque bytes, so sessions without Kubernetes do not load this code.
 //!
-//! A question is never an input: it changes nothing, and no actor can tell that it was asked.
+//! A query is never an input: it has no effect that an actor can observe.
 
 use serde::{Deserialize, Serialize};
 
 use crate::Micros;
 
-/// Writes that a machine tells at once.
+/// Maximum writes in one reply.
 pub const WRITES_MAX: usize = 400;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum KubeAsk {
-    /// What has its API server done? Answered with [`KubeTold::Server`].
+    /// Asks for the API server's activity. Answered with [`KubeTold::Server`].
     Server,
-    /// What does a value of etcd hold? Answered with [`KubeTold::Letter`].
+    /// Decodes a value stored in etcd. Answered with [`KubeTold::Letter`].
     Open { value: Vec<u8> },
 }
 
@@ -31,7 +31,7 @@ pub enum KubeTold {
 pub struct ServerView {
     /// The newest writes, oldest first: at most [`WRITES_MAX`] of leases, and as many others.
     pub writes: Vec<WriteView>,
-    /// Who has asked it something.
+    /// Its clients.
     pub callers: Vec<CallerView>,
 }
 
@@ -50,17 +50,17 @@ pub struct WriteView {
     pub revision: i64,
     pub key: String,
     pub deed: Deed,
-    /// The program that asked for it; empty for a write that came by no API server.
+    /// The program that requested it. Empty for a write that bypassed the API server.
     pub program: String,
     /// The part of that program, such as `replicaset-controller`; may be empty.
     pub part: String,
-    /// As whom it came in.
+    /// The authenticated user.
     pub user: String,
     /// The machine that it ran on.
     pub machine: String,
-    /// `POST /api/v1/namespaces/default/pods`; empty for what the server does by itself.
+    /// Such as `POST /api/v1/namespaces/default/pods`. Empty for the server's own writes.
     pub request: String,
-    /// Of the value.
+    /// Size of the value.
     pub bytes: u64,
     /// When the request came, when etcd was asked, and when it had answered.
     pub asked_us: Micros,
@@ -68,13 +68,13 @@ pub struct WriteView {
     pub written_us: Micros,
 }
 
-/// Whether a key, told from below the API server's prefix on, only says that somebody is still there.
+/// Whether a key, relative to the API server's prefix, is a lease that only signals liveness.
 pub fn is_lease(key: &str) -> bool {
     let directory = key.split('/').next().unwrap_or_default();
     ["leases", "masterleases", "peerserverleases"].contains(&directory)
 }
 
-/// A program that has asked the API server something.
+/// A client of the API server.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CallerView {
     pub program: String,
@@ -82,18 +82,18 @@ pub struct CallerView {
     pub user: String,
     pub requests: u64,
     pub last_us: Micros,
-    /// Beginnings of the keys that it watches now.
+    /// The key prefixes that it currently watches.
     pub watches: Vec<String>,
 }
 
-/// A value of etcd, opened.
+/// A decoded etcd value, for the value inspector.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Letter {
-    /// What its bytes are, from the first to the last: kind and number of bytes.
+    /// The value's segments in order: kind and length in bytes.
     pub pieces: Vec<(Piece, u32)>,
     /// The object as YAML; empty if it cannot be read.
     pub yaml: String,
-    /// Why it cannot be read, in the words of an API server.
+    /// The API server's error if it cannot be read.
     pub why: String,
 }
 

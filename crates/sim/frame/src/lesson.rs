@@ -1,7 +1,7 @@
-//! A lesson as the page reads it, and the index of all lessons. Both are made of the texts under
-//! `lessons/` by crate `lesson` and fetched as postcard bytes when somebody wants to learn.
+//! Lessons and the lesson index in the page's format. Crate `lesson` compiles both from the texts
+//! under `lessons/`, and the page fetches them as postcard bytes on demand.
 //!
-//! What only the native check needs is not here: other right ways, and wrong ones.
+//! Alternative and wrong solutions are left out, since only the native check needs them.
 
 use serde::{Deserialize, Serialize};
 
@@ -16,15 +16,15 @@ pub struct LessonIndex {
     pub scenes: Vec<Scene>,
 }
 
-/// A cluster to begin with: its session, what has happened in it, and what to look at first.
+/// A prepared cluster: its session options, setup script and initial highlights.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Scene {
-    /// As `?scene=` has it.
+    /// The value of `?scene=`.
     pub name: String,
     /// One for each language; the first is English.
     pub texts: Vec<SceneText>,
     pub options: SessionOptions,
-    /// What has run at the console before anybody looks on; empty for nothing.
+    /// Run at the console before the page shows the cluster. May be empty.
     pub script: String,
     pub picture: Vec<Spot>,
 }
@@ -34,12 +34,12 @@ pub struct SceneText {
     /// Such as `en`.
     pub language: String,
     pub title: String,
-    /// What one sees, and what to try.
+    /// A description, with suggestions to try.
     pub about: Vec<Inline>,
 }
 
 impl Scene {
-    /// The script as it is entered: by its first line the members have told each other where they listen.
+    /// The script as entered. It first waits for the members to publish their client URLs.
     pub fn opening(&self) -> Option<String> {
         (!self.script.is_empty()).then(|| format!("sleep 1\n{}", self.script))
     }
@@ -53,21 +53,21 @@ pub struct TrackCard {
     pub titles: Vec<(String, String)>,
 }
 
-/// Whom a lesson can be for.
+/// The possible audiences of a lesson.
 pub const AUDIENCES: [&str; 5] = ["newcomer", "developer", "operator", "cka", "teacher"];
 
-/// What the index tells of a lesson.
+/// A lesson's entry in the index.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LessonCard {
     pub id: String,
     /// Id of its track.
     pub track: String,
     pub minutes: u8,
-    /// Whom it is for, of [`AUDIENCES`].
+    /// Its audiences, from [`AUDIENCES`].
     pub audience: Vec<String>,
     /// Ids of lessons that should come before.
     pub prerequisites: Vec<String>,
-    /// Ids of its steps, in order: what progress is kept by.
+    /// Ids of its steps, in order. Progress is stored by these ids.
     pub steps: Vec<String>,
     /// One for each language; the first is English.
     pub texts: Vec<CardText>,
@@ -80,7 +80,7 @@ pub struct CardText {
     pub title: String,
     /// One or two sentences.
     pub summary: String,
-    /// Where the [`Lesson`] lies, relative to the page.
+    /// Path of the [`Lesson`], relative to the page.
     pub file: String,
 }
 
@@ -94,7 +94,7 @@ pub struct Lesson {
     pub minutes: u8,
     /// The session that it needs.
     pub options: SessionOptions,
-    /// What is entered at the console, one after the other, before the learner begins.
+    /// Setup commands, entered at the console in order before the learner begins.
     pub start: Vec<String>,
     pub steps: Vec<LessonStep>,
     pub quiz: Vec<Question>,
@@ -109,26 +109,26 @@ pub struct LessonStep {
     pub text: Vec<Block>,
     /// Asked before the learner acts.
     pub prediction: Option<Question>,
-    /// What must hold. Goals' texts and their "not yet" are bare words in the lesson's language.
+    /// The step's goals. Their texts and failure messages are plain text in the lesson's language.
     pub step: Step,
-    /// The texts of its goals again, with what is code in them.
+    /// The goals' texts with inline markup.
     pub goals: Vec<Vec<Inline>>,
-    /// Three: a nudge, the command's shape, all of it.
+    /// Three hints: a nudge, the command's outline, and the full command.
     pub hints: Vec<Vec<Block>>,
     /// One way to do it, line by line as a person enters it. `^C` and `^D` are those keys.
     pub solution: Vec<String>,
-    /// Told once it is done.
+    /// Shown once the step is done.
     pub after: Vec<Block>,
-    /// For whoever shows it to a class.
+    /// Notes for teachers.
     pub notes: Vec<Block>,
-    /// What the picture should show.
+    /// The parts of the diagram to highlight.
     pub picture: Vec<Spot>,
 }
 
-/// A line of a solution that stands for Ctrl-C, and one for Ctrl-D.
+/// Solution lines that represent Ctrl-C and Ctrl-D.
 pub const CTRL_C: &str = "^C";
 pub const CTRL_D: &str = "^D";
-/// Such a key is pressed so long after the line before it, in virtual time.
+/// Virtual time between the previous line and such a key press.
 pub const KEY_US: Micros = 1_000_000;
 
 /// A piece of text.
@@ -141,7 +141,7 @@ pub enum Block {
     },
     /// Lines that can be copied or run.
     Command(Vec<String>),
-    /// Text with its spaces and line ends: what a command prints, a table, a drawing.
+    /// Preformatted text: command output, a table or a drawing.
     Verbatim(String),
 }
 
@@ -157,18 +157,18 @@ pub enum Inline {
 pub struct Question {
     pub text: Vec<Block>,
     pub options: Vec<Vec<Inline>>,
-    /// Place of the right option.
+    /// Index of the right option.
     pub right: u8,
     /// Why it is right.
     pub why: Vec<Block>,
 }
 
-/// A part of the picture.
+/// A part of the diagram.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Spot {
     /// `console`
     Console,
-    /// `leader`, whoever leads.
+    /// `leader`: the current leader.
     Leader,
     /// `member m1`
     Member(String),
@@ -178,7 +178,7 @@ pub enum Spot {
     Messages,
     /// `log`: the members' logs.
     Log,
-    /// `quorum`: who counts, and how many may fail.
+    /// `quorum`: the voting members, and how many may fail.
     Quorum,
     /// `timers` of elections.
     Timers,
@@ -188,7 +188,7 @@ pub enum Spot {
     Keys(String),
     /// `clock`: virtual time and how fast it runs.
     Clock,
-    /// `registry`: who has written what below Kubernetes' `/registry`.
+    /// `registry`: the writes under Kubernetes' `/registry` and their authors.
     Registry,
 }
 

@@ -1,9 +1,8 @@
-//! What the page and the conductor say to each other, as plain data.
+//! The protocol between the page and the conductor, as plain data.
 //!
-//! The page sends [`ToLab`], the conductor answers with [`FromLab`]; both travel as postcard bytes
-//! in one transferred `ArrayBuffer`.
-//! A [`Frame`] is everything that the page can draw of one moment; drawing is a function of it.
-//! The crate stands above the lab so that `ui.wasm` carries none of the lab's own code.
+//! The page sends [`ToLab`] and the conductor answers with [`FromLab`], both as postcard bytes in
+//! one transferred `ArrayBuffer`. A [`Frame`] holds all the data needed to draw one moment. This
+//! crate does not depend on the lab, so `ui.wasm` contains none of the lab's code.
 //!
 //! Times are virtual microseconds since the session's start unless a name says otherwise.
 
@@ -49,14 +48,14 @@ pub struct SessionOptions {
     pub members: u32,
     /// Version profile, one of [`PROFILES`].
     pub profile: String,
-    /// The members serve API version 2 too, where the profile does not by itself (`--enable-v2`).
+    /// Enables API version 2 (`--enable-v2`) in profiles where it is off by default.
     pub v2: bool,
     /// `--quota-backend-bytes` of the members; 0 is etcd's default.
     pub quota_backend_bytes: i64,
-    /// Machines of their own addresses, on which no member runs yet. Without any there is one machine,
-    /// `client`, and all members run on it.
+    /// Machines with separate addresses and no member running yet. If empty, all members run on a
+    /// single machine, `client`.
     pub machines: Vec<MachineOptions>,
-    /// kubectl and the programs of a control plane came with the machines.
+    /// kubectl and the control plane components are preinstalled.
     pub kubernetes: bool,
 }
 
@@ -64,7 +63,7 @@ pub struct SessionOptions {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MachineOptions {
     pub name: String,
-    /// IPv4, in numbers.
+    /// An IPv4 address in dotted notation.
     pub address: String,
     /// etcd and its tools are there from the start.
     pub has_etcd: bool,
@@ -76,7 +75,7 @@ pub const PROFILES: [&str; 5] = ["3.3", "3.4", "3.5", "3.6", "3.7"];
 /// Those of them that were compared with real binaries.
 pub const PROFILES_COMPARED: [&str; 4] = ["3.4", "3.5", "3.6", "3.7"];
 
-/// The release that most clusters run or will soon: offered where nobody named one.
+/// The release that most clusters run or soon will, offered by default.
 pub const PROFILE_OF_TODAY: &str = "3.7";
 
 /// Most members that a session can start with.
@@ -96,7 +95,7 @@ impl Default for SessionOptions {
     }
 }
 
-/// How things stood when a command ended.
+/// The cluster's state when a command ended.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct After {
     pub time_us: Micros,
@@ -108,7 +107,7 @@ pub struct After {
     pub last_call: Option<CallView>,
 }
 
-/// What could stand at a place of a line.
+/// Tab completions for a position in a line.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Completion {
     /// The candidates replace the line from here, in bytes, to the cursor.
@@ -143,14 +142,14 @@ pub struct Measurement {
     pub memory_bytes: u64,
 }
 
-/// What a member's worker says of itself.
+/// A member worker's report about itself.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WorkerReport {
     /// `self.name` in that worker.
     pub name: String,
     /// The member that this worker's wasm instance holds.
     pub member: String,
-    /// A number that the instance drew when it was made: no two instances share it.
+    /// A random number generated when the instance was created, to identify it.
     pub instance: u64,
     /// Batches that this instance has handled.
     pub batches_handled: u64,
@@ -168,18 +167,18 @@ pub struct Frame {
     pub profile: String,
     pub branch: String,
     pub held: bool,
-    /// The console's module is still on its way; lines wait for it.
+    /// The console's module is still loading. Entered lines are queued.
     pub console_loads: bool,
     pub speed: Speed,
-    /// Virtual microseconds per wall second at this moment (what `Speed` came to).
+    /// Virtual microseconds per wall second at this moment (the effective `Speed`).
     pub rate_us: u64,
     /// Inputs delivered to actors since the start of the session.
     pub events: u64,
     /// Virtual time of the first leader, once there was one.
     pub first_leader_us: Option<Micros>,
-    /// What the checkers found; empty in an honest run.
+    /// Violations found by the checkers. Empty in a correct run.
     pub violations: Vec<String>,
-    /// Acknowledged writes that people have lost by what they did.
+    /// Acknowledged writes that were lost through user actions.
     pub losses: Vec<Loss>,
     pub checkers: Vec<String>,
     pub members: Vec<MemberView>,
@@ -193,7 +192,7 @@ pub struct Frame {
     pub hosts: Vec<HostView>,
 }
 
-/// Writes that somebody was told are done, and that a leader does not have.
+/// Acknowledged writes that a leader does not have.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Loss {
     pub time_us: Micros,
@@ -203,7 +202,7 @@ pub struct Loss {
 }
 
 impl Loss {
-    /// In one sentence.
+    /// A one-sentence description.
     pub fn text(&self) -> String {
         let (leader, writes) = (&self.leader, self.named());
         format!("{leader} leads without writes that were acknowledged: {writes}")
@@ -219,7 +218,7 @@ impl Loss {
     }
 }
 
-/// Lost writes that a text names.
+/// Maximum lost writes listed in a text.
 const LOSSES_NAMED_MAX: usize = 5;
 
 /// Arrived messages stay in a frame for this long in virtual time.
@@ -273,19 +272,18 @@ impl Status {
     }
 }
 
-/// Why a member does not run whose machine is gone with all that was on it.
+/// The exit reason of a member whose machine was destroyed.
 pub const LOST: &str = "lost with its machine";
 
-/// What is known of one member. For one that does not run, the values it had last.
+/// The state of one member. If it is not running, its last known values.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct MemberView {
     pub name: String,
     /// etcd's member id.
     pub id: u64,
-    /// etcd's cluster id; 0 until the member has said it.
+    /// etcd's cluster id, or 0 until the member reports it.
     pub cluster_id: u64,
-    /// The members of its cluster as it knew them last, itself too, by id; empty until it has
-    /// said them.
+    /// Its latest member list, including itself, by id. Empty until it reports one.
     pub peers: Vec<PeerView>,
     pub role: Role,
     pub status: Status,
@@ -304,9 +302,9 @@ pub struct MemberView {
     pub keys: u64,
     /// Ticks since it last heard from a leader (as leader: since its last quorum check).
     pub election_elapsed_ticks: u32,
-    /// The drawn election timeout in ticks.
+    /// The randomised election timeout in ticks.
     pub election_timeout_ticks: u32,
-    /// While it campaigns: who granted and who refused, by name.
+    /// While it campaigns: the members that granted and refused their votes, by name.
     pub votes_granted: Vec<String>,
     pub votes_refused: Vec<String>,
     /// As leader: the last index known to be in each peer's log.
@@ -318,7 +316,7 @@ pub struct MemberView {
     /// The release that it runs.
     pub version: String,
     pub client_endpoint: String,
-    /// By which it tells clients to call it.
+    /// Its advertised client URLs.
     pub client_urls: Vec<String>,
     pub peer_url: String,
     /// Bytes on its simulated disk, and those not yet synced.
@@ -327,14 +325,14 @@ pub struct MemberView {
 }
 
 impl MemberView {
-    /// Whether there is something that could be started: what a lost machine had is gone, and the empty one in
-    /// its place has no etcd yet.
+    /// Whether the member can be started. One lost with its machine cannot, because the replacement
+    /// machine has no etcd yet.
     pub fn can_start(&self) -> bool {
         matches!(self.status, Status::Stopped | Status::Crashed) && self.reason != LOST
     }
 }
 
-/// A member of a cluster as another knows it: also one that was added and never started.
+/// An entry in a member list. It may have been added and never started.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PeerView {
     pub id: u64,
@@ -363,7 +361,7 @@ pub struct LinkView {
     pub lock: Lock,
 }
 
-/// Whether members show each other certificates.
+/// The TLS state of a link between members.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Lock {
     #[default]
@@ -373,7 +371,7 @@ pub enum Lock {
     Broken,
 }
 
-/// What a message is, for its sign in the picture.
+/// The kind of a message, which selects its symbol in the diagram.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
@@ -403,7 +401,7 @@ pub enum MessageKind {
 }
 
 impl MessageKind {
-    /// It says no more than "I am here", or answers that.
+    /// Whether it is a heartbeat or a heartbeat response.
     pub fn is_heartbeat(self) -> bool {
         matches!(self, Self::Heartbeat | Self::HeartbeatReply | Self::LinkHeartbeat)
     }
@@ -425,7 +423,7 @@ pub struct Flight {
     /// One line for the inspector: etcd's message name and its fields.
     pub text: String,
     pub sent_us: Micros,
-    /// When it arrives, or, if `lost`, when it breaks.
+    /// When it arrives or, if `lost`, when it is dropped.
     pub arrives_us: Micros,
     pub lost: bool,
 }
@@ -445,7 +443,7 @@ pub struct LogLine {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum LogKind {
-    /// What a person did.
+    /// A user action.
     #[default]
     Act,
     Role,
@@ -458,14 +456,14 @@ pub enum LogKind {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HostView {
     pub name: String,
-    /// The machine of the prompt: another one, once somebody has logged in there.
+    /// The machine that the prompt is on, which changes after a remote login.
     pub at: String,
-    /// Who sits there.
+    /// The logged-in user.
     pub user: String,
-    /// Of the machine, where it has one of its own.
+    /// The machine's address, if it has one.
     pub address: String,
-    /// Where somebody listens there, such as `0.0.0.0:22`. This and the next stand with the machine's first
-    /// console.
+    /// Listening sockets, such as `0.0.0.0:22`. This and `services` are set only for the machine's
+    /// first console.
     pub listens: Vec<String>,
     /// Its services and their states, in systemd's words: `etcd.service`, `active (running)`.
     pub services: Vec<(String, String)>,

@@ -1,4 +1,4 @@
-//! What a load asks for, in the same words for the lab and for a real etcd beside it.
+//! Benchmark loads, shared by the lab and the comparison with real etcd.
 
 use serde::{Deserialize, Serialize};
 
@@ -14,7 +14,7 @@ pub enum LoadKind {
     SerializableGet,
     /// Transactions that compare a version and put.
     Txn,
-    /// A thousand watchers of one key over a dozen streams; what counts are the events they get.
+    /// A thousand watchers of one key over a dozen streams. Counts the events delivered.
     Watch,
 }
 
@@ -45,10 +45,11 @@ impl LoadKind {
         LoadKind::ALL.into_iter().flat_map(each).collect()
     }
 
-    /// The loads that a benchmark's arguments ask for: none the whole table, `put 100` one.
+    /// The loads selected by a benchmark's arguments: all of them without arguments, or one such as
+    /// `put 100`.
     ///
     /// # Errors
-    /// What a load is, for who asked.
+    /// A usage message if the arguments are invalid.
     pub fn chosen(arguments: &[String]) -> Result<Vec<(LoadKind, u32)>, String> {
         let named = match arguments {
             [] => return Ok(LoadKind::table()),
@@ -68,7 +69,7 @@ impl LoadKind {
         }
     }
 
-    /// One line of a table of figures.
+    /// The load's label in a results table.
     pub fn what(self, in_flight: u32) -> String {
         match self {
             LoadKind::Put => format!("puts, {in_flight} in flight"),

@@ -1,36 +1,36 @@
-//! A look at what a member has stored, and what comes back. A look is never an input: it changes
-//! nothing and no actor can tell that it took place. Completion of keys, panels of keys, drills and
-//! lessons read the cluster this way; a client reads it through the API.
+//! A look is a direct read of a member's stored state. It is never an input and has no effect that
+//! an actor can observe. Key completion, key panels, drills and lessons read the cluster this way,
+//! whereas clients use the API.
 
 use serde::{Deserialize, Serialize};
 
-/// What is wanted.
+/// The data to read.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Look {
     pub ranges: Vec<LookRange>,
     pub leases: bool,
     pub auth: bool,
-    /// The old tree, with hidden nodes.
+    /// Include the v2 tree, with hidden nodes.
     pub v2: bool,
     /// `ranges` are of this revision; 0 for the present one. Compacted and future ones have no pairs.
     pub revision: i64,
 }
 
-/// Some keys, as Range means `key` and `range_end` (Q1).
+/// A key range, with `key` and `range_end` as in etcd's Range request.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LookRange {
     pub key: Vec<u8>,
     pub range_end: Vec<u8>,
-    /// At most so many pairs; 0 for all.
+    /// Maximum number of pairs, or 0 for all.
     pub limit: u32,
     /// Without the values.
     pub keys_only: bool,
-    /// So many pairs are left out at the beginning.
+    /// Number of leading pairs to skip.
     pub skip: u32,
-    /// Of a value at most so many bytes; 0 for all.
+    /// Maximum bytes per value, or 0 for all.
     pub value_bytes_max: u32,
-    /// Keys that go on alike after `key`, up to the next `/`, make one pair: the rows of a tree of
-    /// directories. To etcd a `/` is a byte like any other, and there are none.
+    /// Groups keys that share a prefix up to the next `/` after `key` into one pair, as rows of a
+    /// directory tree. etcd itself has no directories and treats `/` as an ordinary byte.
     pub as_tree: bool,
 }
 
@@ -40,9 +40,9 @@ impl LookRange {
         LookRange { key: vec![0], range_end: vec![0], ..LookRange::default() }
     }
 
-    /// The keys that begin so, without their values; at most `limit` unless that is 0.
+    /// The keys with this prefix, without their values. At most `limit`, unless that is 0.
     pub fn prefix(prefix: &[u8], limit: u32) -> LookRange {
-        // The end is the next key after all that begin so: the last byte that can grow grows.
+        // The range ends at the first key after the prefix: increment the last byte below 0xff.
         let kept = prefix.iter().rposition(|byte| *byte != u8::MAX);
         let (key, range_end) = match kept {
             _ if prefix.is_empty() => (vec![0], vec![0]),
@@ -57,7 +57,7 @@ impl LookRange {
     }
 }
 
-/// What one member has.
+/// One member's answer to a look.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Looked {
     pub member_id: u64,
@@ -70,13 +70,13 @@ pub struct Looked {
     pub ranges: Vec<PairsView>,
     pub leases: Vec<LeaseView>,
     pub auth: AuthView,
-    /// Every node of the old tree below its root, parents first, in order.
+    /// Every v2 node below the root, parents first, in order.
     pub v2: Vec<NodeView>,
-    /// The same of where the old API keeps its users and roles.
+    /// Likewise for the subtree with the v2 users and roles.
     pub v2_security: Vec<NodeView>,
     pub v2_index: u64,
     pub members: Vec<KnownMember>,
-    /// `NOSPACE` or `CORRUPT`, and whose.
+    /// The member id and alarm type, `NOSPACE` or `CORRUPT`.
     pub alarms: Vec<(u64, String)>,
 }
 
@@ -85,7 +85,7 @@ pub struct PairsView {
     pub pairs: Vec<PairView>,
     /// How many keys there are without the limit.
     pub count: u64,
-    /// How many pairs there would be without it: fewer than keys in a tree.
+    /// How many pairs there are without the limit. In a tree this can be less than `count`.
     pub pair_count: u64,
 }
 
@@ -98,12 +98,12 @@ pub struct PairView {
     pub version: i64,
     /// 0 for none.
     pub lease: i64,
-    /// What that was granted for; 0 for none.
+    /// The lease's granted TTL, or 0 without a lease.
     pub lease_ttl_s: i64,
-    /// Of the value, also where it is cut or left out.
+    /// The value's full size, even if it is truncated or omitted.
     pub value_bytes: u64,
-    /// 0 for a key. For what keys of a tree have alike: how many begin so. Of those there is nothing
-    /// but this, the beginning as `key`, and the newest `mod_revision`.
+    /// 0 for a key. For a tree group, the number of keys in it. A group sets only this field, the
+    /// prefix as `key`, and the highest `mod_revision`.
     pub below: u64,
 }
 
@@ -131,7 +131,7 @@ pub struct PermissionView {
     pub range_end: Vec<u8>,
 }
 
-/// A node of the old tree.
+/// A node of the v2 tree.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeView {
     /// As clients name it, such as `/dir/key`.
@@ -161,7 +161,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_prefix_ends_where_no_key_begins_so_any_more() {
+    fn a_prefix_range_ends_after_the_last_key_with_the_prefix() {
         let end = |prefix: &[u8]| LookRange::prefix(prefix, 0).range_end;
         assert_eq!(end(b"/registry/"), b"/registry0");
         assert_eq!(end(b"a\xff\xff"), b"b");

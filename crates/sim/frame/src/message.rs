@@ -10,9 +10,9 @@ use crate::{
 /// From the page to the conductor. `call` comes back in the answer.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum ToLab {
-    /// Must be the first message. With `workers` each member gets a worker of its own. An opening is
-    /// entered at the first leader, before time goes on, so that it always finds the same cluster;
-    /// [`FromLab::Ready`] follows its end.
+    /// Must be the first message. With `workers`, each member runs in a separate worker. The
+    /// opening script starts as soon as the first leader is elected, so it always finds the same
+    /// cluster. [`FromLab::Ready`] follows its end.
     Start {
         options: SessionOptions,
         workers: bool,
@@ -32,8 +32,8 @@ pub enum ToLab {
     Interrupt {
         host: String,
     },
-    /// The page is ready to draw: answer with a [`FromLab::Frame`] when something has changed. At rest it
-    /// is content with one now and then while nothing but heartbeats flies.
+    /// The page is ready to draw: send a [`FromLab::Frame`] when something has changed. With
+    /// `at_rest`, occasional frames suffice while only heartbeats are in flight.
     WantFrame {
         at_rest: bool,
     },
@@ -45,24 +45,24 @@ pub enum ToLab {
     Measure {
         call: u64,
         load: LoadKind,
-        /// Wall milliseconds that come first and do not count: a browser compiles what it runs often
-        /// once more, and well, only while it runs.
+        /// Warm-up time in wall milliseconds, not measured. Browsers optimise hot code only while
+        /// it runs.
         warm_ms: u32,
-        /// Wall milliseconds that count.
+        /// Measured time in wall milliseconds.
         wall_ms: u32,
         in_flight: u32,
     },
-    /// Go round all members' workers that many times, empty-handed, and answer with
-    /// [`FromLab::Measured`], whose `done` are the rounds.
+    /// Sends that many rounds of empty batches to all member workers. Answered with
+    /// [`FromLab::Measured`], whose `done` counts the rounds.
     MeasureBarrier {
         call: u64,
         rounds: u32,
     },
-    /// Ask each member's worker who it is; answered with [`FromLab::Workers`].
+    /// Asks each member's worker for its report. Answered with [`FromLab::Workers`].
     Workers {
         call: u64,
     },
-    /// Ctrl-D on an empty line: what reads the terminal of that host finds its end.
+    /// Ctrl-D on an empty line: end of file for the program that reads the host's terminal.
     EndOfInput {
         host: String,
     },
@@ -72,33 +72,34 @@ pub enum ToLab {
         edit: u64,
         text: Option<String>,
     },
-    /// Tab: what could stand at `cursor` (in bytes of `line`)? Answered with
-    /// [`FromLab::Completed`]. Never an input.
+    /// Tab completion at `cursor` (a byte offset in `line`). Answered with [`FromLab::Completed`].
+    /// Never an input.
     Complete {
         call: u64,
         host: String,
         line: String,
         cursor: u32,
     },
-    /// What does the cluster have? Answered with [`FromLab::Looked`] by the leader of the lab's
-    /// cluster or, without one, by the running member that applied most. Never an input.
+    /// Reads the cluster's stored state. Answered with [`FromLab::Looked`] by the leader of the
+    /// lab's cluster or, without one, by the running member with the highest applied index. Never
+    /// an input.
     Look {
         call: u64,
         look: Look,
     },
-    /// A drill, or what to repeat; waits for the console's module. Answered with
-    /// [`FromLab::Drill`]. Never an input.
+    /// Requests a drill or the drills to repeat, once the console's module has loaded. Answered
+    /// with [`FromLab::Drill`]. Never an input.
     Drill {
         call: u64,
         ask: DrillAsk,
     },
-    /// A step begins here: what it saves is saved, and results of commands count from now on.
-    /// Answered with [`FromLab::Judged`].
+    /// Starts a step: evaluates its saved values and counts command results from now on. Answered
+    /// with [`FromLab::Judged`].
     Step {
         call: u64,
         step: Box<Step>,
     },
-    /// How does the step stand? Answered with [`FromLab::Judged`]. Never an input.
+    /// Evaluates the current step's goals. Answered with [`FromLab::Judged`]. Never an input.
     Judge {
         call: u64,
     },
@@ -122,7 +123,7 @@ pub enum FromLab {
     /// The cluster runs; a leader may still be missing.
     Ready,
     Frame(Box<Frame>),
-    /// The action took effect (a fresh frame was sent just before) or was refused, in words.
+    /// The action took effect (a fresh frame was sent just before), or was refused with a message.
     Acted {
         call: u64,
         result: Result<String, String>,
@@ -170,7 +171,7 @@ pub enum FromLab {
         path: String,
         text: String,
     },
-    /// What a teacher would say of the command of that call. Not the tool's own output.
+    /// A tip about that call's command. It is not part of the tool's output.
     Hint {
         call: u64,
         text: String,
@@ -192,12 +193,12 @@ pub enum FromLab {
         call: u64,
         reply: Result<Box<DrillReply>, String>,
     },
-    /// The error says what in the step cannot be read.
+    /// The error describes the part of the step that cannot be parsed.
     Judged {
         call: u64,
         judged: Result<Judged, String>,
     },
-    /// What each machine says: a [`crate::kubernetes::KubeTold`], or nothing.
+    /// Each machine's reply: a [`crate::kubernetes::KubeTold`], or empty.
     Kubernetes {
         call: u64,
         told: Vec<Vec<u8>>,

@@ -192,7 +192,7 @@ mod tests {
         parse_lab_words(&words[1..])
     }
 
-    /// What a click echoes must do the same when it is typed.
+    /// Typing the command that a click echoes must have the same effect.
     #[test]
     fn every_echo_parses_back() {
         let group = |names: &[&str]| names.iter().map(|n| n.to_string()).collect::<Vec<_>>();

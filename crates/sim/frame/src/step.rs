@@ -1,16 +1,16 @@
-//! Something to be done in the lab, as drills and lessons ask for it: what must hold at its end, how
-//! things stand, and what the judge says of it.
+//! Steps of drills and lessons: their goals, the state that they are checked against, and the
+//! result.
 //!
-//! Checks are texts in the language of crate `judge`; what is here only carries them.
+//! Checks are expressions in the language of crate `judge`. This module only carries them as text.
 
 use serde::{Deserialize, Serialize};
 
 use crate::{Looked, Micros, Role, Status};
 
-/// One step: what is kept as it begins, and what must hold at its end.
+/// One step: the values to save at its start, and the goals to meet.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Step {
-    /// Name and expression; `saved(NAME)` tells its value later.
+    /// Name and expression. `saved(NAME)` returns the value later.
     pub saves: Vec<(String, String)>,
     pub goals: Vec<Goal>,
 }
@@ -18,18 +18,18 @@ pub struct Step {
 /// One thing that must hold.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Goal {
-    /// What a learner reads.
+    /// The text shown to the learner.
     pub text: String,
     /// The predicate.
     pub check: String,
-    /// Why it is not met, in words of its own; empty for the judge's.
+    /// A custom message for when it is not met. If empty, the judge's message is used.
     pub because: String,
 }
 
 /// A value of the language of checks.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Value {
-    /// There is no such thing.
+    /// No value.
     #[default]
     None,
     Flag(bool),
@@ -38,10 +38,10 @@ pub enum Value {
     List(Vec<String>),
 }
 
-/// How things stand: what a check may go by, beside the files of the host.
+/// The state that checks can use, apart from the host's files.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Situation {
-    /// What the step's goals asked for. None while no member runs.
+    /// The cluster data that the step's goals need. `None` while no member runs.
     pub looked: Option<Looked>,
     pub time_us: Micros,
     /// Wall clock at virtual time zero, microseconds since 1970.
@@ -51,12 +51,12 @@ pub struct Situation {
     /// Name of the member that leads, empty without one.
     pub leader: String,
     pub members: Vec<MemberFacts>,
-    /// From whom to whom nothing passes, by name.
+    /// Blocked links as (from, to) names.
     pub cuts: Vec<(String, String)>,
     /// The commands that ended since the step began, oldest first, at most [`RESULTS_MAX`].
     pub results: Vec<CommandResult>,
     pub saved: Vec<(String, Value)>,
-    /// What the judges of other machines found there.
+    /// Terms evaluated on other machines.
     pub elsewhere: Vec<Elsewhere>,
 }
 
@@ -69,14 +69,14 @@ pub struct Elsewhere {
     pub value: Value,
 }
 
-/// Most commands that are kept, and most bytes of one's output. Once all outputs together are larger than the last
-/// of these, the oldest keep only their beginnings.
+/// Limits on the number of results kept and on one command's output. Once all outputs together
+/// exceed `RESULTS_BYTES_MAX`, the oldest are truncated to `RESULT_BEGINNING_BYTES`.
 pub const RESULTS_MAX: usize = 64;
 pub const RESULT_BYTES_MAX: usize = 256 << 10;
 pub const RESULT_BEGINNING_BYTES: usize = 4 << 10;
 pub const RESULTS_BYTES_MAX: usize = 512 << 10;
 
-/// What the world knows of one member, running or not.
+/// The state of one member, running or not.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MemberFacts {
     pub id: u64,
@@ -86,7 +86,7 @@ pub struct MemberFacts {
     pub term: u64,
     /// It follows, or is, the leader of the lab's cluster.
     pub has_leader: bool,
-    /// Of its log.
+    /// Last index of its log.
     pub last_index: u64,
     pub commit: u64,
     pub applied: u64,
@@ -100,12 +100,12 @@ pub struct CommandResult {
     pub output: String,
 }
 
-/// What the judge says of a step.
+/// The result of evaluating a step.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Judged {
     /// In the order of the step's goals.
     pub goals: Vec<GoalView>,
-    /// As they are now; those of the step's beginning are what counts.
+    /// The saved expressions' current values. Only the values from the step's start are used.
     pub saves: Vec<(String, Value)>,
 }
 
@@ -113,29 +113,29 @@ pub struct Judged {
 pub struct GoalView {
     pub text: String,
     pub met: bool,
-    /// What is still missing; empty when it is met.
+    /// Why the goal is not met. Empty when it is.
     pub reason: String,
 }
 
 impl Judged {
-    /// All goals are met, and there are some.
+    /// Whether there is at least one goal and all are met.
     pub fn passes(&self) -> bool {
         !self.goals.is_empty() && self.goals.iter().all(|goal| goal.met)
     }
 }
 
-/// What is wanted of the drills.
+/// A request about drills.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum DrillAsk {
     /// That drill with the values of that seed.
     Named { id: String, seed: u64, profile: String },
     /// The one to do next.
     Next { wish: DrillWish, seed: u64 },
-    /// No drill, only what is to be repeated.
+    /// Only the list of drills to repeat.
     Repeat { wish: DrillWish },
 }
 
-/// What a learner wants, and has done.
+/// The learner's preferences and past results.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DrillWish {
     /// 2 or 3; 0 for both.
@@ -163,14 +163,14 @@ pub enum DrillOutcome {
     Failed,
 }
 
-/// What comes back.
+/// The reply to a [`DrillAsk`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DrillReply {
     /// None where none was asked for.
     pub drill: Option<Drill>,
     /// Id and title of those to repeat, the most urgent first.
     pub repeat: Vec<(String, String)>,
-    /// How many drills there are for what was wished.
+    /// How many drills match the preferences.
     pub total: u32,
 }
 
@@ -191,7 +191,7 @@ pub struct Drill {
     /// One way to do it, as typed.
     pub solution: String,
     pub step: Step,
-    /// The session that it needs: members serve the old API, and their quota.
+    /// The session options that it needs: API version 2 and the backend quota.
     pub v2: bool,
     pub quota_backend_bytes: i64,
 }

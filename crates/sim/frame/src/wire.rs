@@ -8,10 +8,10 @@ pub fn encode<T: Serialize>(message: &T) -> Vec<u8> {
     postcard::to_allocvec(message).expect("plain data always encodes")
 }
 
-/// Most room that a buffer keeps for its next message, in bytes.
+/// Maximum capacity in bytes that a buffer keeps between messages.
 const KEPT_BYTES_MAX: usize = 1024 * 1024;
 
-/// Encodes a message in place of what the buffer holds, whose room is used again.
+/// Encodes a message into `buffer`, replacing its contents and reusing its allocation.
 pub fn encode_into<T: Serialize>(message: &T, buffer: &mut Vec<u8>) {
     buffer.clear();
     buffer.shrink_to(KEPT_BYTES_MAX);

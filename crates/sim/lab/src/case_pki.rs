@@ -1,9 +1,9 @@
-//! The certificates of a recorded case with `tls: true`: what lies under `pki/`, and what its members
-//! listen with.
+//! The certificates of a recorded case with `tls: true`: the files under `pki/` and the members'
+//! listener settings.
 //!
-//! An authority `ca` vouches for the members and for the clients `client`, `root` and
-//! `alice`, each named by its certificate's common name; `other-ca`, which nobody trusts, vouches for
-//! `stranger`. Keys come from fixed seeds, so every run has the same files.
+//! The CA `ca` signs the members' certificates and those of the clients `client`, `root` and
+//! `alice`, identified by common name. The untrusted `other-ca` signs `stranger`. Keys come from
+//! fixed seeds, so every run has the same files.
 
 use std::collections::BTreeMap;
 
@@ -21,14 +21,14 @@ pub(crate) struct CasePki {
     pub(crate) listener: TlsInfo,
 }
 
-/// Somebody's key and certificate.
+/// A key and its certificate.
 struct Owner {
     key: PrivateKey,
     certificate: Certificate,
 }
 
 impl Owner {
-    /// `issuer` is `None` for one that signs itself.
+    /// `issuer` is `None` for a self-signed certificate.
     fn new(name: &str, common_name: &str, usage: Usage, issuer: Option<&Owner>) -> Owner {
         let key = PrivateKey::from_seed(format!("recorded case {name}").as_bytes());
         let start_s = (EPOCH_US / 1_000_000) as i64;

@@ -1,4 +1,4 @@
-//! Simulated clients as a session sees them: an actor beside the console, and what it reports.
+//! The session's interface to the simulated clients: an actor next to the console, and its report.
 
 use std::collections::BTreeMap;
 
@@ -9,29 +9,29 @@ use cluster::{HostInput, HostOutput};
 pub struct OpCount {
     pub done: u64,
     pub failed: u64,
-    /// Nobody knows: the answer did not come.
+    /// The outcome is unknown because no response arrived.
     pub unknown: u64,
 }
 
-/// What the clients did.
+/// A summary of the clients' activity.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ClientReport {
     /// By the operation's name.
     pub ops: BTreeMap<&'static str, OpCount>,
-    /// Texts of failures, and how often each was heard.
+    /// Error texts and their counts.
     pub refusals: BTreeMap<String, u64>,
-    /// What should have come at the end and did not.
+    /// Results that were expected by the end and did not arrive.
     pub missing: Vec<String>,
-    /// What they saw and must never see.
+    /// Violations that the clients observed.
     pub violations: Vec<String>,
 }
 
-/// A host of simulated clients: an actor that can be told how the run goes on.
+/// An actor that runs simulated clients and follows the phases of a run.
 pub trait SimulatedClients: cluster::Actor<Input = HostInput, Output = HostOutput> {
     /// The last phase begins with the next turn.
     fn finish(&mut self);
     /// Ids of the members whose disks are to be lost now.
     fn take_losses(&mut self) -> Vec<u64>;
-    /// What they did, and what they still miss.
+    /// Their activity and outstanding expectations.
     fn report(&self) -> ClientReport;
 }

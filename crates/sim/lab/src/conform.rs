@@ -1,9 +1,9 @@
-//! Replays a recording of real etcd in a lab of its own and compares every line. Besides, no property
-//! that the lab checks may break on the way.
+//! Replays a recording of real etcd in a fresh lab and compares every line. The lab's checkers must
+//! also find no violation.
 //!
-//! A case starts as its recording did: members healthy, store at revision 1, m1 leading, one empty
-//! working directory, and one shell for all its commands. Its header says what else was true then;
-//! what the lab cannot do yet makes the case one that cannot run.
+//! A case starts as its recording did: members healthy, store at revision 1, m1 as leader, an empty
+//! working directory, and one shell for all commands. Its header lists further conditions. A case
+//! that needs an unsupported feature is reported as unable to run.
 
 use std::collections::BTreeMap;
 
@@ -20,16 +20,16 @@ use crate::{InProcess, Lab, Micros, SessionOptions, WorldOptions};
 
 /// A command may take this much virtual time.
 const COMMAND_US_MAX: Micros = 600_000_000;
-/// What comes before a recording's first command: all members are healthy.
+/// Runs before a recording's first command, so that all members are healthy.
 const HEALTHY: &str = "sleep 1";
 /// `warm: true`: etcd refuses membership changes before its peers were connected for 5 s.
 const WARM: &str = "sleep 6";
 /// Seeds to look through for one whose first leader is m1.
 const SEEDS_MAX: u64 = 1000;
-/// `auth: true`: user root with role root and password root, and authentication switched on. None
-/// of it is a revision of the store.
+/// `auth: true`: creates user root with role root and password root, and enables authentication.
+/// This does not change the store's revision.
 const AUTH_COMMANDS: [&str; 3] = ["user add root:root", "user grant-role root root", "auth enable"];
-/// The tool of those commands with `tls: true`.
+/// The etcdctl command line for those commands with `tls: true`.
 const TLS_ETCDCTL: &str = "etcdctl --endpoints=https://127.0.0.1:2379 --cacert=pki/ca.crt \
                            --cert=pki/client.crt --key=pki/client.key";
 
@@ -37,27 +37,27 @@ const TLS_ETCDCTL: &str = "etcdctl --endpoints=https://127.0.0.1:2379 --cacert=p
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CaseOutcome {
     Passed,
-    /// A diff for each command that answered otherwise.
+    /// A diff for each command whose output differed.
     Failed(Vec<String>),
-    /// The lab has no such thing yet.
+    /// The case needs something that the lab does not support.
     CannotRun(String),
 }
 
-/// How a recording's session begins, for whoever runs one elsewhere than here.
+/// The setup of a recording's session, for callers that run it elsewhere.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CasePlan {
     /// With a seed that makes m1 the first leader.
     pub options: SessionOptions,
     /// Console lines that bring the session to where the recording began. Each ends with status 0.
     pub preparation: Vec<String>,
-    /// The members listen at `https`, and there are files under `pki/`: neither options nor console
-    /// lines can say that.
+    /// The members listen on `https` and there are files under `pki/`. Options and console lines
+    /// cannot express this.
     pub tls: bool,
 }
 
 impl CasePlan {
-    /// What a recording's header asks for under a profile (`3.4`). The error names what the lab has
-    /// not, or what cannot be read.
+    /// Reads the setup from a recording's header for a profile (`3.4`). The error names the
+    /// unsupported or unparsable setting.
     pub fn read(case: &Case, profile: &str) -> Result<CasePlan, String> {
         let wanted = Wanted::read(case, profile)?;
         let options = with_m1_leading(&wanted)?.lab().options().clone();
@@ -110,11 +110,12 @@ pub fn known_difference<'a>(list: &'a str, profile: &str, case: &str) -> Option<
     })
 }
 
-/// What a case's header asks for.
+/// The settings in a case's header.
 struct Wanted {
     profile: Profile,
     members: u32,
-    /// Machines beside the client, `controller-0` and so on, on which no member runs yet.
+    /// Number of machines besides the client (`controller-0` and so on), with no member running
+    /// yet.
     machines: u32,
     /// Where the commands are entered.
     host: String,
@@ -123,7 +124,7 @@ struct Wanted {
     auth: bool,
     /// The members serve API version 2.
     v2: bool,
-    /// The members listen at `https` and want a certificate; there are some under `pki/`.
+    /// The members listen on `https` and require a client certificate from `pki/`.
     tls: bool,
     flags: MemberFlags,
     kube: Option<Kube>,
@@ -134,9 +135,9 @@ struct Wanted {
 enum Kube {
     /// None at all.
     Client,
-    /// One that knows which kinds exist, and keeps objects as they are given.
+    /// A fake server that knows the resource kinds and stores objects unchanged.
     StandIn,
-    /// A real one, over etcd, that has custom resources alone.
+    /// A real server backed by etcd that serves only custom resources.
     CustomResources,
     /// A whole control plane with two nodes.
     Cluster,
@@ -155,11 +156,11 @@ impl Kube {
         }
     }
 
-    /// The lines that start it, and make `lab` know it.
+    /// The lines that start the server and add it to the `lab` command.
     fn preparation(self) -> &'static [&'static str] {
         match self {
             Kube::Client => &[],
-            // The world of the recordings is of the spring before they were made.
+            // The recorded objects date from the spring before the recordings were made.
             Kube::StandIn => &[
                 "date -s 2026-10-01 > /dev/null; kube-stand-in > /dev/null 2>&1 & disown; sleep 0.1",
                 WORLD_IN_LAB,
@@ -171,7 +172,7 @@ impl Kube {
         }
     }
 
-    /// What lies on the machine, by path.
+    /// Initial files on the machine, by path.
     fn files(self) -> Option<(String, Bytes)> {
         let has_context = matches!(self, Kube::CustomResources | Kube::Cluster);
         has_context
@@ -194,7 +195,7 @@ users:
   user: {token: admin}
 ";
 
-/// `lab world FILE` fills the stand-in.
+/// Defines `lab world FILE`, which loads objects into the fake server.
 const WORLD_IN_LAB: &str = r#"lab() {
   if [ "$1" = world ]; then curl -s 127.0.0.1:8080/world --data-binary "@$2"; else command lab "$@"; fi
 }"#;
@@ -211,7 +212,7 @@ done
 until [ $(kubectl get nodes -o name 2> /dev/null | wc -l) = 2 ]; do sleep 0.1; done
 kubectl wait --for=condition=Ready nodes --all > /dev/null";
 
-/// `lab` knows the API server as it knows a member.
+/// Makes `lab start`, `stop` and `wait` work for the API server as for a member.
 const API_IN_LAB: &str = r#"lab() {
   case "$1 $2" in
     "start api") apiextensions-apiserver --etcd-servers=http://127.0.0.1:2379 > api.log 2>&1 & API=$!; disown ;;
@@ -222,7 +223,7 @@ const API_IN_LAB: &str = r#"lab() {
 }"#;
 
 impl Wanted {
-    /// The error names what the lab has not, or what cannot be read.
+    /// The error names the unsupported or unparsable setting.
     fn read(case: &Case, profile: &str) -> Result<Wanted, String> {
         let profile = Profile::parse(profile).ok_or_else(|| {
             format!("profile '{profile}' is not in this lab: {}", Profile::names())
@@ -289,7 +290,7 @@ impl MemberFlags {
     }
 }
 
-/// A session as the case's header wants it.
+/// Creates a session as the case's header specifies.
 fn prepare(wanted: &Wanted) -> Result<InProcess, String> {
     let mut session = with_m1_leading(wanted)?;
     for line in wanted.preparation() {
@@ -339,7 +340,7 @@ fn with_m1_leading(wanted: &Wanted) -> Result<InProcess, String> {
     Err(format!("no seed up to {SEEDS_MAX} makes m1 the first leader"))
 }
 
-/// A client and so many controllers, as in the scene `scratch`.
+/// A client and this many controllers, as in the scene `scratch`.
 fn empty_machines(controllers: u32) -> Vec<MachineOptions> {
     let machine = |name: String, last: u32| MachineOptions {
         name,
@@ -370,7 +371,7 @@ mod tests {
     }
 
     #[test]
-    fn headers_are_understood_or_named() {
+    fn headers_are_parsed_or_named_in_the_error() {
         let wanted = read(
             "<!-- members: 3 -->\n<!-- warm: true -->\n<!-- auth: true -->\n<!-- mask: x(.*) -->\n\
              <!-- v2: false -->\n<!-- etcd-args: --quota-backend-bytes=2097152 -->",

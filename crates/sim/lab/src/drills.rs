@@ -1,5 +1,5 @@
-//! Runs drills in sessions of their own: the proof that each can be done, and cannot be passed by
-//! accident or by a wrong way.
+//! Runs each drill in a fresh session to check that it can be solved, and cannot be passed by
+//! accident or by a wrong solution.
 
 use frame::{Drill, DrillAsk, Judged, SessionOptions};
 
@@ -7,20 +7,20 @@ use cluster::{Answer, Ask};
 
 use crate::{InProcess, Lab, Micros};
 
-/// A line that runs longer than this in virtual time is given up.
+/// Timeout for one line, in virtual time.
 const LINE_US_MAX: Micros = 120_000_000;
 
-/// What a check of a drill is made of.
+/// A drill and the data for checking it.
 pub struct DrillCase {
     pub drill: Drill,
-    /// Where it can be done.
+    /// The profiles that support it.
     pub profiles: &'static [&'static str],
-    /// Console lines that do not do it, and a part of the reason that must be given.
+    /// Wrong solutions, each with a substring of the expected failure reason.
     pub wrong: Vec<(String, String)>,
 }
 
 impl DrillCase {
-    /// Every pattern that there is, with the values of a seed.
+    /// Every drill pattern, instantiated with a seed.
     pub fn all(seed: u64) -> impl Iterator<Item = DrillCase> {
         ::drills::patterns().map(move |pattern| DrillCase {
             drill: pattern.drill(seed),
@@ -30,7 +30,7 @@ impl DrillCase {
     }
 }
 
-/// A session as a drill wants it, run to where the learner begins. The error says what failed.
+/// Creates a drill's session and runs its setup. The error describes the failure.
 pub fn begin_drill(drill: &Drill, profile: &str) -> Result<(InProcess, Judged), String> {
     let options = SessionOptions {
         seed: drill.seed,
@@ -51,12 +51,13 @@ pub fn begin_drill(drill: &Drill, profile: &str) -> Result<(InProcess, Judged), 
 fn run(session: &mut InProcess, lines: &str) -> Result<(), String> {
     let until = session.lab().now() + LINE_US_MAX;
     session.exec(lines, until).ok_or_else(|| format!("does not end: {lines}"))?;
-    // What a background program still does.
+    // Let background programs finish.
     session.run_until(session.lab().now() + 100_000);
     Ok(())
 }
 
-/// The start must fail, the solution pass, each wrong way fail for its reason. The error is one line.
+/// Checks that the drill fails at the start, passes with its solution, and fails with each wrong
+/// solution for the expected reason. The error is one line.
 pub fn check_drill(case: &DrillCase, profile: &str) -> Result<(), String> {
     let drill = &case.drill;
     let (mut session, judged) = begin_drill(drill, profile)?;
@@ -94,7 +95,7 @@ fn reasons(judged: &Judged) -> String {
 }
 
 impl Lab {
-    /// A drill, or what to repeat, as the page gets it.
+    /// A drill or the list of drills to repeat, as the page receives it.
     pub fn drill(&self, ask: DrillAsk) -> Result<frame::DrillReply, String> {
         match self.client().ask(Ask::Drill(ask)) {
             Answer::Drill(reply) => reply.map(|reply| *reply),

@@ -11,7 +11,7 @@ use crate::{Lab, LabEvent, Micros, stepping};
 pub struct InProcess {
     lab: Lab,
     members: Vec<Option<Member>>,
-    /// What a member shows once its process is gone.
+    /// Each member's last status, shown after its process has ended.
     last: Vec<MemberStatus>,
     /// Inputs of each running member since its start, when they are wanted.
     recorded: Option<Vec<Vec<Turn<Input>>>>,
@@ -20,7 +20,7 @@ pub struct InProcess {
     events: Vec<LabEvent>,
     /// The last window brought a member a message.
     pub(crate) brought_message: bool,
-    /// A console held the time; see [`InProcess::enter`].
+    /// A console paused the simulation. See [`InProcess::enter`].
     pub(crate) held: bool,
 }
 
@@ -70,7 +70,7 @@ impl InProcess {
         self.lab.idle_until(until);
     }
 
-    /// Runs one window of at most that; false when nothing is due.
+    /// Runs one window, up to `until`. Returns false if no event is due.
     pub fn run_window(&mut self, until: Micros) -> bool {
         self.run_narrow_window(until, self.width_us)
     }
@@ -133,7 +133,8 @@ impl InProcess {
         }
     }
 
-    /// What happened since the last call, but for members' processes, which are kept here.
+    /// Takes the events since the last call, except members' starts and exits, which are handled
+    /// here.
     pub fn take_events(&mut self) -> Vec<LabEvent> {
         self.take_events_in();
         std::mem::take(&mut self.events)
@@ -143,7 +144,7 @@ impl InProcess {
     /// passed without one.
     pub fn run_to_first_leader(&mut self, until: Micros) -> Result<Micros, String> {
         if self.lab.world().member_count() == 0 {
-            // Nobody will lead until somebody starts a member.
+            // There can be no leader until the user starts a member.
             self.run_until(1000);
             return Ok(1000);
         }
@@ -180,8 +181,8 @@ impl InProcess {
         }
     }
 
-    /// A look at what the leader has stored or, without a leader, the running member that applied
-    /// most. None while no member runs. It changes nothing.
+    /// Reads the stored state of the leader or, without one, of the running member with the highest
+    /// applied index. `None` while no member runs. Has no side effects.
     pub fn look(&self, look: &Look) -> Option<Looked> {
         let running =
             |actor: u16| self.members.get(usize::from(actor)).is_some_and(Option::is_some);
@@ -189,7 +190,7 @@ impl InProcess {
         self.members[usize::from(from)].as_ref()?.look(look)
     }
 
-    /// What could stand at a place of a console line, as a Tab in the page asks for it.
+    /// Tab completion for a position in a console line, as the page requests it.
     pub fn complete(&self, line: &str, cursor: u32) -> Completion {
         let ask = |looked| self.lab.ask_complete("client", line.to_string(), cursor, looked);
         let answer = match ask(None) {

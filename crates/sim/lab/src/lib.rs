@@ -1,11 +1,11 @@
-//! One session of the lab: the world, its hosts, and how time runs.
+//! One session of the lab: the world, its hosts, and the pacing of time.
 //!
-//! The only pure crate that shells talk to. [`Lab`] is the session; [`InProcess`] runs it with all
-//! members in the caller's process; the worker crate runs the same [`Lab`] with a worker for each
-//! member. A session is its options plus what people did ([`Recorded`]): nothing else can change
-//! its run, and [`Lab::trace_hash`] proves it.
+//! This is the only pure crate that the front ends call. [`Lab`] is the session. [`InProcess`] runs
+//! it with all members in the caller's process, and crate `lab-wasm` runs it with one worker per
+//! member. A run is fully determined by its options and the user's inputs ([`Recorded`]), which
+//! [`Lab::trace_hash`] verifies.
 //!
-//! Left out so far: branches, seek, links and lessons.
+//! Not in this crate: branches, seeking, links and lessons.
 
 #[cfg(feature = "host")]
 mod case_pki;

@@ -1,8 +1,9 @@
-//! A closed-loop load: a host with so many clients, each of which asks one member, waits for the answer
-//! and asks again. What they ask for is a [`LoadKind`]; a real etcd is loaded with the same (crate `peer`).
+//! A closed-loop load: a host with a fixed number of clients, each of which sends a request to one
+//! member, waits for the response and repeats. [`LoadKind`] selects the request. Crate `real-etcd`
+//! puts the same load on real etcd.
 //!
-//! Clients stay with their endpoint, as those that load the real one do. Were each request to go to the next
-//! endpoint, every window would have work for all members, and reads would be slower for it.
+//! Clients keep their endpoint, as they do against real etcd. With round-robin requests every
+//! window would have work for all members, which would slow reads down.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -31,22 +32,23 @@ const BACK_OFF_US: Micros = 100_000;
 pub const WATCHERS: u64 = 1000;
 const WATCH_STREAMS: u64 = 12;
 
-/// A load of puts is what most callers want.
+/// Most callers use a load of puts.
 pub type PutLoad = Load;
 
 pub struct Load {
     kind: LoadKind,
     endpoints: Vec<String>,
-    /// The endpoint of each client; one that fails it takes the next.
+    /// The endpoint of each client. After a failure the client moves to the next one.
     clients: Vec<usize>,
-    /// Clients that may ask.
+    /// Clients without an open call.
     idle: VecDeque<usize>,
     /// Calls that are open, and the client of each.
     open: BTreeMap<u64, usize>,
     next_call: u64,
     acknowledged: u64,
     failed: u64,
-    /// Answers that must come before the load counts: keys to be read, watchers to be created.
+    /// Setup responses still needed before measuring starts: puts of the keys to read, or watch
+    /// creations.
     missing: u64,
     events: u64,
     retry_us: Option<Micros>,
@@ -86,7 +88,7 @@ impl Load {
         }
     }
 
-    /// Whether everything that the load needs is there, and it counts.
+    /// Whether setup is complete and requests are being counted.
     pub fn is_ready(&self) -> bool {
         self.missing == 0
     }
@@ -109,7 +111,7 @@ impl Load {
         if self.kind == LoadKind::Watch && self.next_call < WATCH_STREAMS {
             self.open_watches(out);
         }
-        // Nothing may happen to the key before every watcher is there.
+        // Do not write the key before all watchers exist.
         if self.kind == LoadKind::Watch && self.missing > 0 {
             return;
         }
@@ -169,7 +171,7 @@ impl Load {
     }
 
     fn watched(&mut self, message: Bytes) {
-        // A member's own answer can be read; if it could not, the watcher would be missing.
+        // A member's response always decodes. If it did not, the watcher would count as missing.
         let Ok(response) = WatchResponse::decode(message) else { return };
         if response.created {
             self.missing = self.missing.saturating_sub(1);

@@ -1,6 +1,6 @@
-//! The machines of a session, and what lies on them before anybody works there.
+//! The machines of a session and their initial files.
 //!
-//! Without machines of its own a session has one, `client`, on whose loopback all members run.
+//! A session that defines no machines has one, `client`, and all members run on its loopback.
 
 use core::net::Ipv4Addr;
 use std::collections::BTreeMap;
@@ -21,7 +21,7 @@ pub(crate) struct Machine {
     pub(crate) console: Box<dyn Console>,
 }
 
-/// What every machine in a network has under `/etc`.
+/// The files under `/etc` of every machine in a network.
 fn files(own: &MachineOptions, all: &[MachineOptions]) -> BTreeMap<String, Bytes> {
     let line = |machine: &MachineOptions| format!("{}\t{}\n", machine.address, machine.name);
     let hosts = format!("127.0.0.1\tlocalhost\n\n{}", all.iter().map(line).collect::<String>());
@@ -39,7 +39,7 @@ fn files(own: &MachineOptions, all: &[MachineOptions]) -> BTreeMap<String, Bytes
 /// Puts the session's machines into the world.
 ///
 /// # Errors
-/// An address that is none.
+/// If an address is invalid.
 pub(crate) fn build(
     options: &SessionOptions,
     profile: Profile,

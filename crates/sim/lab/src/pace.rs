@@ -1,30 +1,30 @@
-//! How virtual time follows wall time: hold, play, speed, run and step.
+//! How virtual time follows wall time: pause, play, speed, run and step.
 //!
-//! Pure: the shell says how much wall time has passed and is told how far to run. Nothing here is
-//! an input of any actor, so no pace can change a run.
+//! This module is pure: the caller passes in the elapsed wall time and gets back how far to run.
+//! Pacing is not an input of any actor, so it cannot change a run.
 //!
-//! [`Speed::Auto`] slows down what there is to watch: messages that say more than "I am here". A `sleep`,
-//! a watch, or a cluster without a leader runs at real time until somebody speaks.
+//! [`Speed::Auto`] slows down while messages other than heartbeats are in flight. A `sleep`, a
+//! watch or a leaderless cluster runs in real time until such a message is sent.
 
 use frame::Speed;
 
 use crate::Micros;
 
-/// With [`Speed::Auto`], the rate while messages fly that a person wants to see.
+/// The [`Speed::Auto`] rate while messages other than heartbeats are in flight.
 const AUTO_BUSY_PPM: u64 = 50_000;
-/// At most this much wall time is made up for after a pause of the page (a sleeping machine, a debugger).
-/// Browsers may let the timers of a hidden tab fire only once a second, and it is to keep pace.
+/// Maximum wall time to catch up after the page was suspended (system sleep, a debugger). Must
+/// exceed one second, because browsers may fire a hidden tab's timers only that often.
 const WALL_CATCH_UP_US: u64 = 1_500_000;
-/// Virtual time per call at [`Speed::Max`]; the shell cuts it short when its budget is used up.
+/// Virtual time per call at [`Speed::Max`]. The caller stops early when its budget is used up.
 const MAX_CHUNK_US: Micros = 10_000_000;
 
 #[derive(Clone, Debug)]
 pub struct Pace {
     held: bool,
     speed: Speed,
-    /// Virtual time that is owed, in millionths of a microsecond.
+    /// Virtual time still to run, in millionths of a microsecond.
     owed: u64,
-    /// Where to hold.
+    /// The time at which to pause.
     until: Option<Micros>,
     rate_us: u64,
 }
@@ -54,13 +54,13 @@ impl Pace {
         self.until = None;
     }
 
-    /// Holds at the next whole millisecond.
+    /// Pauses at the next whole millisecond.
     pub fn hold(&mut self, now: Micros) {
         self.until = Some(now.next_multiple_of(1000));
         self.held = false;
     }
 
-    /// Runs as fast as it can to that moment and holds there. A moment in the past holds now.
+    /// Runs at full speed to that time and pauses. A time in the past pauses now.
     pub fn run_until(&mut self, now: Micros, until_ms: u64) {
         self.until = Some((until_ms.saturating_mul(1000)).max(now.next_multiple_of(1000)));
         self.held = false;
@@ -71,8 +71,8 @@ impl Pace {
         self.owed = 0;
     }
 
-    /// How far to run now. None while held. `flies`: see [`cluster::World::has_traffic`]. Waiting, for
-    /// whatever it may be, is not slowed down.
+    /// The time to run to, or `None` while paused. For `flies`, see
+    /// [`cluster::World::has_traffic`]. Idle waiting is never slowed down.
     pub fn target(&mut self, now: Micros, wall_us: u64, flies: bool) -> Option<Micros> {
         if self.held {
             return None;
@@ -90,14 +90,14 @@ impl Pace {
             Speed::Auto => 1_000_000,
         };
         if self.rate_us != ppm {
-            // What is owed at full speed would let the message arrive at once.
+            // Time accumulated at full speed would deliver the message at once.
             (self.rate_us, self.owed) = (ppm, 0);
         }
         self.owed = self.owed.saturating_add(wall_us.min(WALL_CATCH_UP_US).saturating_mul(ppm));
         Some(now + self.owed / 1_000_000)
     }
 
-    /// The run got to `now`. Tells whether this was the moment to hold at.
+    /// Records that the run reached `now`. Returns whether it paused there.
     pub fn reached(&mut self, before: Micros, now: Micros) -> bool {
         let gone = (now - before).saturating_mul(1_000_000);
         self.owed = self.owed.saturating_sub(gone);
@@ -138,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn automatic_speed_is_slow_from_the_moment_when_something_flies() {
+    fn automatic_speed_slows_down_once_a_message_is_in_flight() {
         let mut pace = Pace::default();
         pace.set_speed(Speed::Auto);
         assert_eq!(pace.target(0, 8_000, false), Some(8_000));
@@ -150,7 +150,7 @@ mod tests {
     }
 
     #[test]
-    fn a_hidden_tab_that_looks_once_a_second_keeps_pace() {
+    fn a_hidden_tab_that_polls_once_a_second_keeps_pace() {
         let (mut pace, mut now) = (Pace::default(), 0);
         for _ in 0..60 {
             let target = pace.target(now, 1_000_000, false).expect("it plays");

@@ -62,7 +62,7 @@ impl Script {
                     let _ = session.lab_mut().exec("client", &line.line);
                 }
                 None => {
-                    // Without a leader the line finds out for itself.
+                    // If there is no leader, the command reports that itself.
                     let _ = session.run_to_first_leader(until);
                     session.exec(&line.line, until);
                 }

@@ -1,25 +1,26 @@
-//! Where people are: whoever logs in elsewhere goes on at another console, until they leave it.
+//! Tracks which console each user is at. After a remote login, input goes to the remote console
+//! until the user leaves it.
 //!
-//! A line that leads elsewhere ends, for whoever entered it, when the other prompt is there. The program that
-//! led there runs on. What it says in the end belongs to the line that left the other console.
+//! For the user, a login line ends when the remote prompt appears, although its program keeps
+//! running. That program's final output is attributed to the line that left the remote console.
 
 use std::collections::BTreeMap;
 
-/// A console, by the position of its machine and its number there.
+/// A console: the machine's index and the console's number on it.
 pub(crate) type Seat = (u16, u16);
 
 #[derive(Default)]
 pub(crate) struct Seats {
-    /// Where each line was entered first, as long as it runs.
+    /// The original console of each running line.
     began: BTreeMap<u64, Seat>,
-    /// How people went on from a console: by which line, and where to.
+    /// The stack of logins from each original console: the line and its target.
     ways: BTreeMap<Seat, Vec<(u64, Seat)>>,
-    /// The line that the words of another belong to now.
+    /// Maps a line to the line that now receives its output.
     heirs: BTreeMap<u64, u64>,
 }
 
 impl Seats {
-    /// Where somebody is who began there.
+    /// The current console of the user who started at `began`.
     pub(crate) fn present(&self, began: Seat) -> Seat {
         let last = self.ways.get(&began).and_then(|ways| ways.last());
         last.map_or(began, |(_, seat)| *seat)
@@ -29,7 +30,7 @@ impl Seats {
         self.began.insert(exec, began);
     }
 
-    /// That line leads there; false if nobody waits for it any more.
+    /// Records that the line logged in to `to`. Returns false if the line has already ended.
     pub(crate) fn follow(&mut self, exec: u64, to: Seat) -> bool {
         let exec = self.heir(exec);
         let Some(began) = self.began.get(&exec) else { return false };
@@ -37,7 +38,7 @@ impl Seats {
         true
     }
 
-    /// That line has left the console where it was entered.
+    /// Records that the line logged out of the console where it was entered.
     pub(crate) fn leave(&mut self, exec: u64) {
         let Some(began) = self.began.get(&exec) else { return };
         if let Some((led, _)) = self.ways.get_mut(began).and_then(Vec::pop) {
@@ -45,7 +46,7 @@ impl Seats {
         }
     }
 
-    /// Whose output this is now.
+    /// The line that now receives this line's output.
     pub(crate) fn heir(&self, mut exec: u64) -> u64 {
         while let Some(heir) = self.heirs.get(&exec) {
             exec = *heir;
@@ -53,8 +54,8 @@ impl Seats {
         exec
     }
 
-    /// A line's program has ended: whose end that is. One that led elsewhere and lost its way takes with it
-    /// what runs there.
+    /// Records that a line's program has ended, and returns the line to report it for. A login that
+    /// loses its connection ends the line running on the remote console.
     pub(crate) fn end(&mut self, exec: u64) -> u64 {
         let ended = self.heir(exec);
         self.heirs.retain(|_, heir| *heir != ended);
@@ -62,7 +63,7 @@ impl Seats {
         let ways = self.ways.entry(began).or_default();
         let Some(lost) = ways.iter().position(|(led, _)| *led == ended) else { return ended };
         ways.truncate(lost);
-        // Of the lines that were entered there and have no end.
+        // The first unfinished line entered after the login.
         let open = self.began.iter().find(|(open, from)| **open > ended && **from == began);
         open.map_or(ended, |(open, _)| *open)
     }
@@ -75,7 +76,7 @@ mod tests {
     const HOME: Seat = (0, 0);
 
     #[test]
-    fn who_leaves_is_back_and_the_line_that_left_hears_the_end() {
+    fn logout_returns_to_the_previous_console_and_gets_the_exit() {
         let mut seats = Seats::default();
         seats.enter(1, HOME);
         assert!(seats.follow(1, (1, 100)));
@@ -93,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lost_connection_ends_what_ran_behind_it() {
+    fn a_lost_connection_ends_the_remote_command() {
         let mut seats = Seats::default();
         seats.enter(1, HOME);
         seats.follow(1, (1, 100));

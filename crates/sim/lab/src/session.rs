@@ -1,4 +1,4 @@
-//! The session: options in, world and hosts made from them, and what people do to them.
+//! The session: builds the world and hosts from the options, and passes user input to them.
 
 use std::collections::BTreeMap;
 
@@ -18,17 +18,17 @@ use crate::{Micros, PutLoad};
 
 /// Unix time of virtual time zero: 2026-01-01T00:00:00Z.
 pub const EPOCH_US: Micros = 1_767_225_600_000_000;
-/// Whom `client` names: the first machine, whatever it is called.
+/// The machine that `client` refers to: the first one, whatever its name.
 const CLIENT: u16 = 0;
-/// Consoles that a machine has for itself.
+/// Maximum local consoles per machine.
 const OWN_CONSOLES_MAX: u16 = 16;
 /// Cluster token of the default cluster, as in the recorded transcripts.
 const TOKEN: &str = "etcd-lab";
 
-/// Something that the session tells whoever runs it.
+/// An event that the session reports to its runner.
 #[derive(Clone, Debug, PartialEq)]
 pub enum LabEvent {
-    /// A member's process started: make its actor anew before its next batch.
+    /// A member's process started. Recreate its actor before its next batch.
     MemberStarted {
         actor: u16,
     },
@@ -36,7 +36,7 @@ pub enum LabEvent {
     MemberEnded {
         actor: u16,
     },
-    /// A console asked for this about time.
+    /// A console issued a command that controls time.
     Time(Action),
     Output {
         exec: u64,
@@ -79,7 +79,7 @@ pub struct Recorded {
     pub what: What,
 }
 
-/// Inputs of people. Actions about time are not among them: no actor can see those.
+/// User inputs. Actions on time are excluded, because no actor can observe them.
 #[derive(Clone, Debug, PartialEq)]
 pub enum What {
     Act(Action),
@@ -97,7 +97,7 @@ pub struct Lab {
     load: Option<(u16, PutLoad)>,
     clients: Option<(u16, Box<dyn SimulatedClients>)>,
     next_exec: u64,
-    /// What the lines that have not ended printed.
+    /// The output of each running line.
     outputs: BTreeMap<u64, Vec<u8>>,
     /// When those were entered.
     entered_us: BTreeMap<u64, Micros>,
@@ -106,7 +106,7 @@ pub struct Lab {
     record: Vec<Recorded>,
     events: Vec<LabEvent>,
     first_leader_us: Option<Micros>,
-    /// Of a drill or a lesson.
+    /// The current step of a drill or lesson.
     pub(crate) step: Option<crate::step::StepState>,
 }
 
@@ -117,14 +117,14 @@ impl Lab {
         Lab::with_world(options.clone(), WorldOptions::new(options.seed))
     }
 
-    /// The same over a world with other dials, for simulation.
+    /// Like `new`, with custom world options for simulation.
     #[cfg(feature = "host")]
     pub fn with_world(options: SessionOptions, world: WorldOptions) -> Result<Lab, String> {
         Lab::with_flags(options, world, MemberConfig::default())
     }
 
-    /// The same with other flags for all members; who they are and what they begin with is the
-    /// session's to say.
+    /// Like `with_world`, with custom flags for all members. The session still sets their identity
+    /// and initial state.
     #[cfg(feature = "host")]
     pub fn with_flags(
         options: SessionOptions,
@@ -231,7 +231,7 @@ impl Lab {
         &mut self.world
     }
 
-    /// Does a person's action on the cluster. The answer is what `lab` would print.
+    /// Runs a user's action on the cluster. Returns the output of the `lab` command.
     pub fn act(&mut self, action: &Action) -> Result<String, String> {
         let time_us = self.world.now();
         let result = self.world.act(action);
@@ -302,7 +302,7 @@ impl Lab {
         })
     }
 
-    /// What somebody does who began at that console, wherever they are now.
+    /// Sends input to the current console of the user who started at `began`.
     fn tell_seat(&mut self, began: Seat, input: HostInput) {
         let (machine, console) = self.seats.present(began);
         let input = match console {
@@ -312,12 +312,12 @@ impl Lab {
         self.world.tell_host(machine, input);
     }
 
-    /// What people did so far, in order.
+    /// The user inputs up to now, in order.
     pub fn record(&self) -> &[Recorded] {
         &self.record
     }
 
-    /// Puts a closed-loop load on the cluster: a host of its own that keeps puts in flight.
+    /// Puts a closed-loop load on the cluster, as a separate host that keeps puts in flight.
     pub fn add_load(&mut self, load: PutLoad) {
         let host = self.world.add_host("load");
         self.world.tell_host(host, HostInput::Interrupt);
@@ -332,7 +332,7 @@ impl Lab {
         self.load.as_mut().map(|(_, load)| load)
     }
 
-    /// Puts simulated clients on the cluster, as a host of their own.
+    /// Adds simulated clients as a separate host.
     pub fn add_clients(&mut self, clients: Box<dyn SimulatedClients>) {
         let host = self.world.add_host("clients");
         self.world.tell_host(host, HostInput::Interrupt);
@@ -348,7 +348,7 @@ impl Lab {
         (1..=self.options.members).map(|n| format!("127.0.0.1:{}", client_port(n))).collect()
     }
 
-    /// Cuts the next window (see [`World::plan`]); its members' batches are the caller's to run.
+    /// Builds the next window (see [`World::plan`]). The caller runs its members' batches.
     pub fn plan(&mut self, limit: Micros, width_us: Micros) -> Option<Window> {
         let window = self.world.plan(limit, width_us);
         self.take_notices();
@@ -370,12 +370,12 @@ impl Lab {
         hosts
     }
 
-    /// Does what the windows before left to do ([`World::catch_up`]).
+    /// Does the work deferred by earlier windows ([`World::catch_up`]).
     pub fn catch_up(&mut self) {
         self.world.catch_up();
     }
 
-    /// Takes what all did in a window. [`Lab::catch_up`] must follow before anybody looks at the world.
+    /// Takes the actors' results for a window. Call [`Lab::catch_up`] before reading the world.
     pub fn absorb(&mut self, window: &Window, members: Vec<MemberAnswer>, hosts: Vec<HostAnswer>) {
         self.world.absorb(window, members, hosts);
         if self.first_leader_us.is_none() && self.world.leader().is_some() {
@@ -384,7 +384,7 @@ impl Lab {
         self.take_notices();
     }
 
-    /// Nothing happens up to `time`: the clock moves there.
+    /// Advances the clock to `time`. No event may be due by then.
     pub fn idle_until(&mut self, time: Micros) {
         self.world.idle_until(time);
     }
@@ -441,7 +441,7 @@ impl Lab {
             }
             HostOutput::Hint { exec, text } => LabEvent::Hint { exec, text },
             HostOutput::Profile { profile } => LabEvent::Profile { profile },
-            // The rest is the world's own.
+            // The world handles all other outputs.
             _ => return,
         };
         self.events.push(event);
@@ -455,7 +455,7 @@ impl Lab {
         LabEvent::Done { exec, code, output, after: self.after(exec) }
     }
 
-    /// How things stand at the end of a line.
+    /// The cluster's state at the end of a line.
     fn after(&mut self, exec: u64) -> After {
         let time_us = self.world.now();
         // A line that was entered early began when the one before it ended.
@@ -470,7 +470,7 @@ impl Lab {
         }
     }
 
-    /// What happened since the last call, in order.
+    /// Takes the events since the last call, in order.
     pub fn take_events(&mut self) -> Vec<LabEvent> {
         std::mem::take(&mut self.events)
     }
@@ -495,7 +495,7 @@ impl Lab {
         self.machines.iter().map(ask).collect()
     }
 
-    /// Asks what could stand at a place of a line, wherever the one who enters it is now.
+    /// Requests tab completion at the user's current console.
     pub fn ask_complete(
         &self,
         host: &str,
@@ -509,7 +509,7 @@ impl Lab {
         self.machines[usize::from(machine)].console.ask(question)
     }
 
-    /// How the prompt stands at a console, and of which machine it is.
+    /// The machine name and prompt of the user's current console.
     pub fn prompt(&self, host: &str) -> (String, Prompt) {
         let began = self.seat_named(host).unwrap_or((CLIENT, 0));
         self.prompt_of(began)
@@ -530,7 +530,7 @@ impl Lab {
         format!("{:016x}", self.world.trace_hash())
     }
 
-    /// The picture of this moment, but for what paces it. `statuses` are the members' own.
+    /// The current frame, without the pacing fields. `statuses` are the members' own reports.
     pub fn frame(&self, statuses: &[MemberStatus], linger_us: Micros) -> Frame {
         let mut frame = self.world.view(statuses, linger_us);
         frame.profile = self.options.profile.clone();
@@ -571,12 +571,12 @@ impl Lab {
     }
 }
 
-/// What a console shows of bytes.
+/// Decodes console output, replacing invalid UTF-8.
 fn to_text(bytes: &[u8]) -> String {
     String::from_utf8_lossy(bytes).into_owned()
 }
 
-/// Folder of the data directories of the lab's own members; `$LAB` on their host.
+/// Parent of the built-in members' data directories, `$LAB` on their host.
 pub(crate) const DATA_ROOT: &str = "/var/lib/etcd";
 
 /// Data directory of a member.

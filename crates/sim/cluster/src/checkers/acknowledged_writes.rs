@@ -1,8 +1,8 @@
-//! Durability (G2): a write that was acknowledged to its client is never lost. Its entry is in the
-//! log of every later leader, and, at the end of a run, applied by every member that got that far.
+//! Durability: an acknowledged write is never lost. Its entry is in the log of every later leader
+//! and, at the end of a run, has been applied by every member that reached its index.
 //!
-//! Later means a later term: a member that was paused as a candidate may still become the leader of an old
-//! one, and owes nothing to those that came after it.
+//! "Later" means a later term. A candidate that was paused may still win an old term, and need not
+//! have the entries of newer terms.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,7 @@ use super::{Checker, Shadow, Step, What};
 
 #[derive(Default)]
 pub(crate) struct AcknowledgedWrites {
-    /// Each entry, and the highest term that anybody knew then.
+    /// Each acknowledged entry by index, with the highest term in the cluster at that time.
     acknowledged: BTreeMap<u64, (LogDigest, u64)>,
     highest_term: u64,
 }
@@ -29,7 +29,8 @@ impl Checker for AcknowledgedWrites {
         }
         let Some(shadow) = step.members.get(usize::from(step.member)) else { return Ok(()) };
         match step.what {
-            // A recipe's answer may rest on an entry that a snapshot has since taken in.
+            // The reply to a lock or election call may depend on an entry that is already in a
+            // snapshot.
             What::Acknowledged { index } if index <= shadow.offset => Ok(()),
             What::Acknowledged { index } => {
                 let entry = shadow
@@ -53,7 +54,8 @@ impl Checker for AcknowledgedWrites {
 }
 
 impl AcknowledgedWrites {
-    /// Those up to that index that were acknowledged before that term.
+    /// Checks that the log has every entry up to `up_to` that was acknowledged before
+    /// `before_term`.
     fn all_there(
         &self,
         shadow: &Shadow,

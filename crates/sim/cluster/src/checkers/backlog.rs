@@ -1,4 +1,5 @@
-//! What was seen and is judged later: while members compute, where they do so elsewhere.
+//! Observations queued for checking later, so that checks can overlap with members that run on
+//! other threads.
 
 use bytes::Bytes;
 use member::Trace;
@@ -7,31 +8,31 @@ use super::clients::Seen;
 use super::{Checkers, What};
 use crate::{HostInput, Micros};
 
-/// Something that was seen, as its own copy. A call is (host, its number).
+/// An owned copy of one observation. A call is identified by (host, call number).
 pub(crate) enum Sight {
-    /// A member told something of itself.
+    /// A member emitted a trace.
     Trace { member: u16, trace: Trace },
     /// A member acknowledged the write at this index.
     Acknowledged { member: u16, index: u64 },
-    /// What came to a host in one turn.
+    /// The inputs that a host received in one turn.
     Heard { host: u16, inputs: Vec<HostInput> },
-    /// A host calls a member; none where nobody listens.
+    /// A host called a member. `member` is `None` if no member listens at the address.
     Asked { call: (u16, u64), member: Option<u16>, method: String, request: Bytes },
     /// A host opened a stream.
     Opened { call: (u16, u64), method: String },
-    /// A host's message on a stream.
+    /// A host sent a message on a stream.
     Sent { call: (u16, u64), message: Bytes },
-    /// A host waits for that call no longer.
+    /// A host cancelled the call.
     GaveUp { call: (u16, u64) },
 }
 
 impl Checkers {
-    /// Keeps something for [`Checkers::catch_up`].
+    /// Queues an observation for [`Checkers::catch_up`].
     pub(crate) fn saw(&mut self, time: Micros, sight: Sight) {
         self.backlog.push((time, sight));
     }
 
-    /// Judges everything that was seen.
+    /// Checks all queued observations.
     pub(crate) fn catch_up(&mut self) {
         let mut backlog = std::mem::take(&mut self.backlog);
         for (time, sight) in backlog.drain(..) {

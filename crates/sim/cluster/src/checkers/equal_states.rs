@@ -1,5 +1,5 @@
-//! Equal states: members that have applied the same entries are in the same state, keys, leases,
-//! users, members and alarms alike. Each tells a digest of its whole state at agreed indexes.
+//! Members that have applied the same entries have the same state: keys, leases, users, members and
+//! alarms. Each member reports a digest of its whole state at fixed indexes.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use super::{Checker, Step, What};
 
 #[derive(Default)]
 pub(crate) struct EqualStates {
-    /// The digest at each index, and who told it first.
+    /// The digest at each index, and the first member that reported it.
     digests: BTreeMap<u64, (u64, u16)>,
 }
 

@@ -8,10 +8,10 @@ use super::{Checker, Step, What};
 
 #[derive(Default)]
 pub(crate) struct LeaderCompleteness {
-    /// What a restored snapshot has in place of the first entries.
+    /// The number of leading entries that a restored snapshot replaces.
     offset: u64,
-    /// Entries known to be committed, by index from there, and the term whose leader committed each
-    /// (at the latest: the term of the member that told).
+    /// The committed entries after `offset`, and the term in which each was committed (at the
+    /// latest, the term of the reporting member).
     committed: Vec<LogDigest>,
     terms: Vec<u64>,
 }

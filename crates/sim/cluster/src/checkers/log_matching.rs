@@ -1,9 +1,9 @@
 //! Log Matching (Raft paper, figure 3): if two logs hold an entry with the same index and term,
 //! they are equal up to it.
 //!
-//! Checked by induction: an (index, term) always stands for the same content and always follows an
-//! entry of the same term. What a member alone had and lost in a crash is void: a sole voter that had
-//! not written its vote begins the same term again.
+//! Checked by induction: an (index, term) always has the same content and always follows an entry
+//! of the same term. Entries that only one member had and lost in a crash are forgotten, because a
+//! sole voter that had not persisted its vote starts the same term again.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,8 @@ use super::{Checker, Step, What};
 
 #[derive(Default)]
 pub(crate) struct LogMatching {
-    /// (index, term) to (digest, term of the entry before), and the bits of those who told it.
+    /// Maps (index, term) to (digest, previous entry's term) and a bit set of the reporting
+    /// members.
     entries: BTreeMap<(u64, u64), ((u64, u64), u64)>,
 }
 
@@ -26,7 +27,7 @@ impl Checker for LogMatching {
         let (first_index, log): (u64, &[LogDigest]) = match step.what {
             What::Trace(Trace::Started { first_index, log, .. }) => {
                 let end = first_index + log.len() as u64;
-                // The last bit may be several, whose entries then stay.
+                // The last bit may represent several members, so their entries are kept.
                 let alone = if step.member < 63 { bit(step.member) } else { 0 };
                 let after =
                     self.entries.extract_if((end, 0).., |_, (_, tellers)| *tellers == alone);
@@ -39,7 +40,7 @@ impl Checker for LogMatching {
         let shadow = &step.members[usize::from(step.member)];
         let mut before = shadow.entry(first_index - 1).map_or(0, |entry| entry.term);
         for (index, entry) in (first_index..).zip(log) {
-            // What stands before the first entry after a snapshot is not told.
+            // The term of the entry before the first one after a snapshot is not traced.
             if index == shadow.offset + 1 && shadow.offset > 0 {
                 before = entry.term;
                 continue;
@@ -59,7 +60,7 @@ impl Checker for LogMatching {
     }
 }
 
-/// One of 64 bits for each member; the last stands for all beyond.
+/// The member's bit in a 64-bit set. Members from 63 on share the last bit.
 fn bit(member: u16) -> u64 {
     1 << member.min(63)
 }

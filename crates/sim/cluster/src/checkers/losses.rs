@@ -1,10 +1,11 @@
-//! What people lose by their own doing: writes that they were told are done, and that no member has any more.
+//! Detects acknowledged writes that were lost through operator actions.
 //!
-//! Raft keeps its promises only while each member keeps what it wrote. An old disk that comes back, a member that
-//! joins as who it was with an empty directory, or a snapshot restored in place of all disks takes writes with it,
-//! and etcd cannot know. The lab can: it remembers what was acknowledged, and looks for it when somebody leads.
+//! Raft's guarantees hold only while every member keeps its data. Bringing back an old disk,
+//! rejoining under the same id with an empty directory, or restoring all members from a snapshot
+//! loses writes without etcd noticing. The lab records acknowledged writes and checks for them
+//! whenever a leader is elected.
 //!
-//! Left out: what a restore hides that raises the revision (`--bump-revision`), and writes of loads.
+//! Not detected: losses hidden by a restore with `--bump-revision`, and writes by load generators.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -18,27 +19,27 @@ use proto::method;
 
 use super::Shadow;
 
-/// Writes that are remembered, the newest.
+/// How many of the most recent writes are recorded.
 const PROMISES_MAX: usize = 1_000;
 
-/// A write that somebody was told is done.
+/// An acknowledged write.
 struct Promise {
     revision: i64,
-    /// Each with what was done to it, such as `name`, or `the deletion of name`.
+    /// A description of each change, such as `name` or `the deletion of name`.
     keys: Vec<String>,
-    /// Who said so, and for which cluster.
+    /// The member that acknowledged it, and its cluster.
     member: u16,
     cluster_id: u64,
 }
 
 #[derive(Default)]
 pub(super) struct Losses {
-    /// Hosts at which people work.
+    /// Hosts that users work on.
     people: Vec<u16>,
-    /// Open calls that write: method, request, and who was asked.
+    /// Open write calls: method, request and target member.
     asked: BTreeMap<(u16, u64), (String, Bytes, u16)>,
     promises: VecDeque<Promise>,
-    /// New leaders, and what their logs had when they were elected.
+    /// New leaders, with their last log index at election.
     elected: BTreeMap<u16, u64>,
 }
 
@@ -54,7 +55,7 @@ impl Losses {
         }
     }
 
-    /// How a call ended; without a reply nothing was promised.
+    /// Records the end of a call. Without a reply, the write was not acknowledged.
     pub(super) fn ended(&mut self, call: (u16, u64), reply: Option<&Bytes>, members: &[Shadow]) {
         let Some((method, request, member)) = self.asked.remove(&call) else { return };
         let Some(reply) = reply else { return };
@@ -67,7 +68,8 @@ impl Losses {
         self.promises.push_back(Promise { revision, keys, member, cluster_id });
     }
 
-    /// What a member told of itself. If it leads and lacks something: its name, and what that is.
+    /// Processes a trace. If the member is a new leader that lacks writes, returns its name and the
+    /// lost writes.
     pub(super) fn trace(
         &mut self,
         member: u16,
@@ -80,7 +82,7 @@ impl Losses {
                 self.elected.insert(member, shadow.offset + shadow.log.len() as u64);
             }
             Trace::Role { .. } => drop(self.elected.remove(&member)),
-            // Now it has applied all that it had: what is committed is in it, or nowhere.
+            // The leader has applied its whole log, so any committed write that it lacks is lost.
             Trace::Applied { index, revision } if self.elected.get(&member)? <= index => {
                 self.elected.remove(&member);
                 return self.missing(member, *revision, members);
@@ -90,7 +92,7 @@ impl Losses {
         None
     }
 
-    /// A leader is at that revision: whatever was promised beyond it is gone.
+    /// Removes and returns the acknowledged writes above the leader's revision.
     fn missing(
         &mut self,
         leader: u16,
@@ -101,7 +103,7 @@ impl Losses {
         let mut lost = Vec::new();
         self.promises.retain_mut(|promise| {
             let runs = |other: &Shadow| other.runs && other.cluster_id == promise.cluster_id;
-            // Another cluster in the place of the one before, as after a restore.
+            // The cluster has replaced the earlier one, as after a restore.
             let is_heir = members[usize::from(promise.member)].cluster_id == cluster_id
                 && !members.iter().any(runs);
             if promise.cluster_id != cluster_id && !is_heir {

@@ -1,13 +1,13 @@
-//! Properties that every run must have, one per file, each watching every step.
+//! Safety properties of every run, one per file, each checked at every step.
 //!
-//! They see what members tell of themselves ([`member::Trace`]) and what clients were promised.
-//! They run in tests, in `etcd-lab sim` and in the page, where "0 violations in N events" is their
-//! honest count. Each cluster is held to them by itself: a member that was restored from a snapshot
-//! begins another one beside the first. Those of [`clients`] replay the whole applied log, which costs about as much as a
-//! member; they run where somebody asks for them ([`Checkers::judge_clients`]).
+//! The checkers see members' traces ([`member::Trace`]) and the responses to clients. They run in
+//! tests, in `etcd-lab sim` and in the page, which shows their count as "0 violations in N events".
+//! Each cluster is checked separately, and a member restored from a snapshot starts a new cluster.
+//! The checkers in [`clients`] replay the whole applied log, which costs about as much as a member,
+//! so they run only on request ([`Checkers::judge_clients`]).
 //!
-//! No window depends on them, so what is seen is judged later, in the same order
-//! ([`Checkers::catch_up`]).
+//! No execution window depends on the results, so observations are queued and checked later, in
+//! order ([`Checkers::catch_up`]).
 
 mod acknowledged_writes;
 mod backlog;
@@ -34,26 +34,26 @@ pub(crate) use backlog::Sight;
 pub use clients::Judged;
 use clients::{Judge, Seen};
 
-/// What all checkers know of one member.
+/// The checkers' shared view of one member.
 #[derive(Default)]
 pub(crate) struct Shadow {
     pub(crate) name: String,
-    /// Whose member it is, as its last start found it; 0 before.
+    /// Its cluster id at its last start, or 0 before the first.
     cluster_id: u64,
     runs: bool,
-    /// It starts over files that somebody else put there.
+    /// Its files were changed externally since it last ran.
     by_hand: bool,
     /// Its log: entry `i` has index `offset + i + 1`.
     pub(crate) log: Vec<LogDigest>,
-    /// What is before that is in a snapshot.
+    /// Entries up to this index are in a snapshot.
     pub(crate) offset: u64,
     pub(crate) applied: u64,
     pub(crate) commit: u64,
 }
 
-/// One step, told after the shadow log took it in.
+/// One step, passed to the checkers after the shadow log has been updated.
 pub(crate) struct Step<'a> {
-    /// Who did it, or, of a call, who was asked; [`NOBODY`] for the end of one.
+    /// The member that acted or was called. [`NOBODY`] for the end of a call.
     pub(crate) member: u16,
     pub(crate) members: &'a [Shadow],
     pub(crate) what: What<'a>,
@@ -82,7 +82,7 @@ pub(crate) enum What<'a> {
         call: u64,
         result: &'a Result<Bytes, Status>,
     },
-    /// It will never be answered.
+    /// The call will never be answered.
     Unanswered {
         host: u16,
         call: u64,
@@ -91,16 +91,16 @@ pub(crate) enum What<'a> {
     Finish,
 }
 
-/// Things that happened in a run, to see that it was worth it.
+/// Counts of events in a run, to show that it exercised the cluster.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Tally {
-    /// Times that a member became leader.
+    /// Elections won.
     pub elections: u64,
-    /// Snapshots of a leader's that a follower took in.
+    /// Snapshots that followers installed from a leader.
     pub snapshots_installed: u64,
     /// Digests of whole states that were compared.
     pub states_compared: u64,
-    /// What clients saw.
+    /// Counts from the client checkers.
     pub judged: Judged,
 }
 
@@ -112,17 +112,17 @@ pub(crate) trait Checker {
 
 pub(crate) struct Checkers {
     members: Vec<Shadow>,
-    /// By the cluster's id.
+    /// The checkers of each cluster, by cluster id.
     clusters: BTreeMap<u64, Properties>,
-    /// Judges clients too, where that is wanted.
+    /// The client checkers, if enabled.
     judge: Option<Box<dyn Judge>>,
     tally: Tally,
     losses: losses::Losses,
     lost: Vec<Loss>,
     violations: Vec<String>,
-    /// Times of those that were not told yet, the newest.
+    /// Times of the most recent violations, which have not been reported yet.
     untold: Vec<Micros>,
-    /// What was seen and is not judged yet, oldest first.
+    /// Unchecked observations, oldest first.
     backlog: Vec<(Micros, Sight)>,
     now: Micros,
 }
@@ -141,7 +141,7 @@ fn properties() -> Properties {
     ]
 }
 
-/// In place of a member where the step is no member's.
+/// Placeholder for a step that belongs to no member.
 const NOBODY: u16 = u16::MAX;
 
 /// Violations kept: one bug can break a property at every step.
@@ -168,8 +168,8 @@ impl Checkers {
         properties().iter().map(|checker| checker.name()).chain(clients).map(String::from).collect()
     }
 
-    /// From here on what clients see is judged against the applied log, which the members must tell
-    /// from its beginning.
+    /// Enables checking of client responses against the applied log. Members must trace that log
+    /// from its first entry.
     pub(crate) fn judge_clients(&mut self) {
         self.catch_up();
         self.judge = Some(Box::new(clients::Clients::new()));
@@ -185,17 +185,17 @@ impl Checkers {
         self.members.push(Shadow { name: name.to_string(), ..Shadow::default() });
     }
 
-    /// People work at that host: what they write is remembered.
+    /// Marks a host as used by users, so that its writes are recorded.
     pub(crate) fn add_people(&mut self, host: u16) {
         self.losses.add_people(host);
     }
 
-    /// Acknowledged writes that are gone.
+    /// Acknowledged writes that were lost.
     pub(crate) fn lost(&self) -> &[Loss] {
         &self.lost
     }
 
-    /// Its process is gone: what it will come back with is what its next start says.
+    /// A member's process ended. Its next start reports the state that it recovered.
     pub(crate) fn ended(&mut self, time: Micros, member: u16) {
         self.catch_up();
         self.now = time;
@@ -205,15 +205,15 @@ impl Checkers {
         self.see(&Seen::Ended { member });
     }
 
-    /// The member that starts next does so over files that it did not leave there.
+    /// Records that the member's files were changed externally before its next start.
     pub(crate) fn changed_by_hand(&mut self, member: u16) {
         self.catch_up();
         self.members[usize::from(member)].by_hand = true;
     }
 
-    /// Whoever deletes or restores the files of a whole cluster begins its history anew, though its
-    /// id, which is made of its members' addresses, may be the same. While any of its members runs,
-    /// the history goes on, and what does not fit it is a violation.
+    /// Deleting or restoring the files of a whole cluster starts a new history, even though the
+    /// cluster id, derived from the members' addresses, may stay the same. While any member still
+    /// runs, the old history continues and any conflict with it is a violation.
     fn started(&mut self, member: u16, cluster_id: u64) {
         let shadow = &mut self.members[usize::from(member)];
         (shadow.cluster_id, shadow.runs) = (cluster_id, true);
@@ -226,7 +226,8 @@ impl Checkers {
         }
     }
 
-    /// A member came to an end by itself. People may want that; a simulated run does not.
+    /// A member crashed on its own. This is a violation only in a simulated run, since users may
+    /// cause it on purpose.
     pub(crate) fn crashed(&mut self, time: Micros, member: u16, reason: &str) {
         self.catch_up();
         self.now = time;
@@ -279,7 +280,7 @@ impl Checkers {
         self.see(&Seen::Told { member, trace });
     }
 
-    /// What a host heard, or did on a stream.
+    /// Passes a host's input (a reply, a stream message or a failure) to the checkers.
     fn host_heard(&mut self, host: u16, input: &HostInput) {
         match input {
             HostInput::Reply { call, result } => {
@@ -315,7 +316,7 @@ impl Checkers {
         }
     }
 
-    /// Nobody waits for that call any more.
+    /// The client no longer waits for this call.
     fn gave_up(&mut self, call: (u16, u64)) {
         self.losses.ended(call, None, &self.members);
         self.tell(NOBODY, What::Unanswered { host: call.0, call: call.1 });
@@ -346,7 +347,7 @@ impl Checkers {
         }
     }
 
-    /// What a member did goes to the properties of its cluster, anything else to all.
+    /// Passes a member's step to its cluster's checkers, and any other step to all checkers.
     fn tell(&mut self, member: u16, what: What<'_>) {
         let step = Step { member, members: &self.members, what };
         let mut found = Vec::new();
@@ -373,7 +374,7 @@ impl Checkers {
         &self.violations
     }
 
-    /// Violations not told before, each with its time.
+    /// Takes the unreported violations, each with its time.
     pub(crate) fn take_new(&mut self) -> Vec<(Micros, String)> {
         let times = std::mem::take(&mut self.untold);
         let told = self.violations.len() - times.len();

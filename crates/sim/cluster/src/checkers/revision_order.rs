@@ -1,8 +1,8 @@
-//! Answers respect real time, as far as revisions tell it (G1): a linearizable answer shows at least
-//! the newest revision that anybody was told before the question, and a put a newer one.
+//! Revisions respect real time: a linearizable response has at least the highest revision returned
+//! to any client before the request, and a put has a higher one.
 //!
-//! This needs no log and no model, so it costs next to nothing and runs everywhere, also in the
-//! page. What the revisions hold is for [`clients`](super::clients) to judge.
+//! This needs neither the log nor the model, so it is cheap and always runs, including in the page.
+//! [`clients`](super::clients) checks the contents at each revision.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +12,7 @@ use proto::method;
 
 use super::{Checker, Step, What};
 
-/// How an answer's revision must stand to the newest one told before.
+/// The required relation between a response's revision and the highest earlier one.
 #[derive(Clone, Copy)]
 enum Kind {
     Newer,
@@ -21,7 +21,7 @@ enum Kind {
 
 #[derive(Default)]
 pub(crate) struct RevisionOrder {
-    /// Open calls by (host, call): what must hold, and the newest revision told before.
+    /// Open calls by (host, call): the required relation and the highest revision at request time.
     open: BTreeMap<(u16, u64), (Kind, i64)>,
     newest: i64,
 }

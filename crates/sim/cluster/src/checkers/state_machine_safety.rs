@@ -1,5 +1,5 @@
 //! State Machine Safety (Raft paper, figure 3): no two members apply different entries at the same
-//! index. A restarted member applies its log again and is held to the same.
+//! index. This also covers a restarted member that reapplies its log.
 
 use member::LogDigest;
 
@@ -7,9 +7,9 @@ use super::{Checker, Step, What};
 
 #[derive(Default)]
 pub(crate) struct StateMachineSafety {
-    /// What was applied at each index from the first one, by whoever came first.
+    /// The entry first applied at each index from `first_index`.
     applied: Vec<LogDigest>,
-    /// Where that begins; a cluster of a restored snapshot begins behind it.
+    /// A cluster restored from a snapshot starts after the snapshot's index.
     first_index: u64,
 }
 

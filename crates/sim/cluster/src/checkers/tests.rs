@@ -1,4 +1,4 @@
-//! Each checker catches a violation planted for it, and none cries at an honest run.
+//! Each checker detects an injected violation and reports nothing for a correct run.
 
 use super::*;
 use frame::Role;
@@ -23,7 +23,7 @@ fn appended(first_index: u64, log: &[LogDigest]) -> Trace {
     Trace::Appended { first_index, log: log.to_vec() }
 }
 
-/// Runs the steps and gives the name of each checker that found something.
+/// Runs the steps and returns the names of the checkers that found a violation.
 fn found(steps: &[(u16, Trace)], acknowledged: &[(u16, u64)], after: &[(u16, Trace)]) -> String {
     let mut checkers = Checkers::all();
     for name in ["m1", "m2", "m3"] {
@@ -50,7 +50,7 @@ fn applied(index: u64) -> Trace {
 }
 
 #[test]
-fn an_honest_run_is_clean() {
+fn a_correct_run_has_no_violations() {
     let steps = [
         (0, started(&[entry(1, 10)])),
         (1, started(&[entry(1, 10)])),
@@ -113,7 +113,7 @@ fn a_lost_acknowledged_write_is_caught() {
 }
 
 #[test]
-fn a_leader_of_an_old_term_owes_nothing_to_later_ones() {
+fn a_leader_of_an_old_term_may_lack_later_entries() {
     let steps = [(2, started(&[])), (2, leader(5)), (0, started(&[entry(5, 10)])), (0, applied(1))];
     assert_eq!(found(&steps, &[(0, 1)], &[(1, started(&[])), (1, leader(4))]), "");
     let after = [(1, started(&[])), (1, leader(6))];
@@ -128,7 +128,7 @@ fn different_states_at_one_index_are_caught() {
 }
 
 #[test]
-fn a_log_that_goes_on_from_a_snapshot_is_held_to_what_it_shows() {
+fn a_log_is_still_checked_after_a_snapshot() {
     let snapshot = Trace::Snapshot { index: 2, term: 1 };
     let steps = [
         (0, started(&[entry(1, 10), entry(1, 11)])),
@@ -151,7 +151,7 @@ fn an_acknowledgement_before_apply_is_caught() {
     assert_eq!(found(&steps, &[(0, 1)], &[]), "acknowledged writes survive");
 }
 
-/// A put or a read of call `call`, and its answer's revision.
+/// Records a put or read as call `call`, answered with `revision`.
 fn told(checkers: &mut Checkers, call: u64, method: &str, revision: i64) {
     use proto::etcdserverpb::{PutResponse, ResponseHeader};
     let (method, request) = (method.to_string(), Bytes::new());
@@ -179,7 +179,7 @@ fn revisions_that_go_back_are_found() {
 }
 
 #[test]
-fn what_a_sole_voter_lost_with_its_term_is_void() {
+fn entries_that_a_sole_voter_lost_with_its_term_are_forgotten() {
     let lost = [
         (0, started(&[entry(1, 10)])),
         (0, leader(2)),
@@ -195,7 +195,7 @@ fn what_a_sole_voter_lost_with_its_term_is_void() {
 }
 
 #[test]
-fn clusters_are_held_to_their_own_history() {
+fn each_cluster_is_checked_separately() {
     let run = |id| {
         [
             (0, started(&[entry(1, 10)])),
@@ -213,7 +213,7 @@ fn clusters_are_held_to_their_own_history() {
 }
 
 #[test]
-fn files_put_there_by_hand_begin_anew_where_no_member_goes_on() {
+fn replaced_files_start_a_new_history_if_no_member_runs() {
     let run = |others_run: bool| {
         let mut checkers = Checkers::all();
         (0..2).for_each(|_| checkers.add_member("m"));
@@ -236,7 +236,7 @@ fn files_put_there_by_hand_begin_anew_where_no_member_goes_on() {
 }
 
 #[test]
-fn a_cluster_of_a_restored_snapshot_begins_behind_it_and_is_held_to_the_same() {
+fn a_restored_cluster_is_checked_from_its_snapshot_index() {
     let restored = || Trace::Started {
         cluster_id: 7,
         term: 1,

@@ -1,6 +1,7 @@
-//! Who administers: logins for everybody, users and roles, and room when there is none.
+//! Administrative agents: they log users in, manage users and roles, and free space after a NOSPACE
+//! alarm.
 //!
-//! Each works a list of steps off, one call after the other, again until it is answered.
+//! Each works through a list of steps, one call at a time, and retries until it gets a response.
 
 use bytes::Bytes;
 use prost::Message;
@@ -18,7 +19,7 @@ use crate::Micros;
 
 const PATIENCE_US: Micros = 8_000_000;
 const BACK_OFF_US: Micros = 200_000;
-/// How often it looks, at the end, whether room is wanted once more.
+/// How often to check, at the end of a run, whether space must be freed again.
 const LOOK_US: Micros = 500_000;
 
 /// One call at a time.
@@ -47,7 +48,7 @@ impl Caller {
         self.wake_us = Some(now + PATIENCE_US);
     }
 
-    /// Woken while a call is open: its time is up. True when it was.
+    /// Cancels the open call, which has timed out. Returns whether there was one.
     fn gave_up(&mut self, now: Micros, name: &'static str, mouth: &mut Mouth<'_>) -> bool {
         let Some(call) = self.call.take() else { return false };
         mouth.cancel(call);
@@ -56,8 +57,8 @@ impl Caller {
         true
     }
 
-    /// The answer to the open call; `None` for anything else. An `Err` says whether it may have
-    /// happened.
+    /// The result of the open call, or `None` for any other input. An `Err` indicates whether the
+    /// call may have taken effect.
     fn answer(
         &mut self,
         now: Micros,
@@ -104,7 +105,7 @@ impl Agent for Login {
             return;
         }
         self.caller.wake_us = Some(now + BACK_OFF_US);
-        // In turns, as one that cannot log in must not keep the other from it.
+        // Alternate between the users, so that one failing login does not starve the other.
         let other = if self.user == User::Root { User::Limited } else { User::Root };
         let wanted = &mouth.view.logins_wanted;
         let Some(user) = [other, self.user].into_iter().find(|user| wanted.contains(user)) else {
@@ -123,15 +124,15 @@ impl Agent for Login {
                     mouth.view.learn_token(self.user, response.token);
                 }
             }
-            // Auth may be off again, which ends every token, or the user not there: whoever still
-            // needs it asks again.
+            // Auth may have been disabled, which invalidates all tokens, or the user may not exist.
+            // A client that still needs a token requests a new login.
             Some(Err(How::Failed)) => mouth.view.forget_token(self.user),
             _ => {}
         }
     }
 }
 
-/// Sets users and roles up, turns auth on, changes things under way, and turns it off.
+/// Creates users and roles, enables auth, changes permissions during the run, and disables auth.
 pub(crate) struct Auth {
     caller: Caller,
     step: usize,
@@ -225,7 +226,7 @@ impl Agent for Auth {
         let Some(result) = self.caller.answer(now, call, heard, "auth", mouth) else { return };
         let disabling = mouth.view.phase == Phase::Last || (self.enabled && self.changes_left == 0);
         if self.step < SETUP_STEPS {
-            // A step that was done already is refused, which is as good.
+            // A repeated step is refused, which also means that it is done.
             self.step += usize::from(!matches!(result, Err(How::Unknown)));
         } else if disabling && result.is_ok() {
             self.enabled = false;
@@ -240,14 +241,14 @@ impl Agent for Auth {
     }
 }
 
-/// Makes room and disarms the alarm, again and again.
+/// Repeatedly frees space and disarms the alarm.
 pub(crate) struct Space {
     caller: Caller,
     steps: Vec<Step>,
 }
 
 enum Step {
-    /// At the end: nothing that is there may be more than the quota.
+    /// At the end of a run, the remaining data must fit in the quota.
     DeleteAll,
     Compact,
     Defragment(String),
@@ -288,7 +289,7 @@ impl Agent for Space {
         };
         match step {
             Step::DeleteAll => {
-                // All but `a/`: who takes a lock's key away takes the lock.
+                // Everything except `a/`, because deleting a lock's key would release the lock.
                 let (key, range_end) = (Bytes::from_static(b"b"), vec![0].into());
                 let request = DeleteRangeRequest { key, range_end, prev_kv: false };
                 self.caller.ask(now, None, method::kv::DELETE_RANGE, encoded(&request), mouth);

@@ -25,7 +25,7 @@ pub(crate) struct Client {
     user: User,
     weights: Vec<u64>,
     pause_us: Micros,
-    /// The endpoint it likes best.
+    /// Its preferred endpoint.
     home: Option<String>,
     state: State,
 }

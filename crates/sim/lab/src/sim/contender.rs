@@ -1,10 +1,10 @@
-//! A client that contends for a lock or a leadership through the server's own recipes: it is granted
-//! a lease, waits for its turn, holds what it got for a while, and gives it back or lets the lease
-//! end.
+//! A client that contends for a lock or an election through the server's Lock and Election
+//! services. It gets a lease, waits to acquire, holds for a while, and then releases or lets the
+//! lease expire.
 //!
-//! Each hold is written down as the time in which the holder may rely on it: from the answer until it
-//! asks to give it back, or until its lease may have ended. Two holds of one name must never overlap
-//! (rules Y), and whoever asks for the leader within its own hold must hear of itself.
+//! Each hold is recorded as the interval in which the holder may rely on it: from the response
+//! until it requests the release or its lease may have expired. Two holds of one name must never
+//! overlap, and a holder that queries the leader during its hold must get itself.
 
 use bytes::Bytes;
 use prost::Message;
@@ -22,13 +22,13 @@ use super::ops::encoded;
 use super::view::{How, Mouth, Phase, User};
 use crate::Micros;
 
-/// Nothing of the load writes there: its ranges begin at `k/`.
+/// The load never writes here, as its ranges start at `k/`.
 const LOCK: &[u8] = b"a/lock";
 const ELECTION: &[u8] = b"a/election";
 const PATIENCE_US: Micros = 8_000_000;
 const BACK_OFF_US: Micros = 200_000;
 
-/// The time in which somebody relied on a lock or a leadership.
+/// The interval in which a client relied on a lock or leadership.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Hold {
     pub(crate) name: &'static [u8],
@@ -37,7 +37,7 @@ pub(crate) struct Hold {
     pub(crate) until_us: Micros,
 }
 
-/// What is wrong with the holds of a run, in words.
+/// Describes each overlap between holds.
 pub(crate) fn overlaps(holds: &[Hold]) -> Vec<String> {
     let mut sorted: Vec<&Hold> = holds.iter().filter(|hold| hold.from_us < hold.until_us).collect();
     sorted.sort_by_key(|hold| (hold.name, hold.from_us));
@@ -65,10 +65,10 @@ pub(crate) fn overlaps(holds: &[Hold]) -> Vec<String> {
 enum State {
     Idle,
     Granting,
-    /// Behind others, until it is its turn.
+    /// Waiting to acquire.
     Queueing,
     Holding,
-    /// Asks who leads, or says something as the leader.
+    /// Querying the leader, or proclaiming a value as the leader.
     Asking,
     Proclaiming,
     Releasing,
@@ -85,7 +85,7 @@ pub(crate) struct Contender {
     lease_until_us: Micros,
     /// The leadership; of a lock only the key counts.
     leader: LeaderKey,
-    /// Its place among all holds.
+    /// The index of its entry in the list of holds.
     hold: usize,
 }
 
@@ -181,7 +181,7 @@ impl Contender {
         self.ask(now, State::Releasing, request, mouth);
     }
 
-    /// Within one's own hold there is no other leader.
+    /// Checks that there is no other leader during its hold.
     fn learn_leader(&self, now: Micros, reply: Bytes, mouth: &mut Mouth<'_>) {
         let kv = LeaderResponse::decode(reply).unwrap_or_default().kv.unwrap_or_default();
         if now < self.lease_until_us && kv.key != self.leader.key {
@@ -199,7 +199,7 @@ impl Contender {
         self.wake_us = Some(now + BACK_OFF_US + self.dice.below(2_000_000));
     }
 
-    /// A use that failed says nothing about the hold; anything else begins anew.
+    /// A failed query or proclamation does not affect the hold. Any other failure starts over.
     fn failed(&mut self, now: Micros) {
         match self.state {
             State::Asking | State::Proclaiming => self.keep(now),
@@ -286,7 +286,7 @@ mod tests {
         let mut holds = vec![
             hold(LOCK, "one", 10, 20),
             hold(LOCK, "two", 20, 90),
-            // Its lease had ended before it heard that it had won.
+            // Its lease expired before the response arrived.
             hold(LOCK, "late", 50, 40),
             hold(ELECTION, "other", 15, 25),
         ];

@@ -1,8 +1,8 @@
-//! Chance of a simulated run: every part draws from a stream of its own, in the order of its asking.
+//! Randomness of a simulated run. Each component consumes a separate seeded stream.
 
 use member::chance::{Purpose, draw_range};
 
-/// A stream of draws.
+/// A stream of random numbers.
 #[derive(Clone, Debug)]
 pub(crate) struct Dice {
     seed: u64,
@@ -12,12 +12,12 @@ pub(crate) struct Dice {
 }
 
 impl Dice {
-    /// What is drawn before anything runs: dials and faults.
+    /// The stream for settings and faults, which are generated before the run.
     pub(crate) fn of_faults(seed: u64, who: u64) -> Self {
         Dice { seed, purpose: Purpose::Faults, who, number: 0 }
     }
 
-    /// One client's draws.
+    /// The stream of one client.
     pub(crate) fn of_client(seed: u64, who: u64) -> Self {
         Dice { seed, purpose: Purpose::Workload, who, number: 0 }
     }
@@ -33,17 +33,17 @@ impl Dice {
         low + self.below(high - low + 1)
     }
 
-    /// True in so many of a hundred cases.
+    /// True with this probability in percent.
     pub(crate) fn percent(&mut self, percent: u64) -> bool {
         self.below(100) < percent
     }
 
-    /// One of them; there must be one.
+    /// A random item. `items` must not be empty.
     pub(crate) fn pick<T: Copy>(&mut self, items: &[T]) -> T {
         items[self.below(items.len() as u64) as usize]
     }
 
-    /// The position of one of these weights, drawn by weight; `None` when all are 0.
+    /// A random index, chosen by weight. `None` if all weights are 0.
     pub(crate) fn weighted(&mut self, weights: &[u64]) -> Option<usize> {
         let mut left = self.below(weights.iter().sum());
         for (at, weight) in weights.iter().enumerate() {

@@ -1,5 +1,5 @@
-//! Faults of a run, drawn before it begins: crashes, stops, pauses, cuts and bad disks, each with its
-//! cure.
+//! The faults of a run, generated in advance: crashes, stops, pauses, partitions and disk faults,
+//! each with its repair.
 
 use frame::{Action, DiskFault, Kind};
 
@@ -9,18 +9,18 @@ use super::operator::Task;
 use super::swarm::Swarm;
 use crate::Micros;
 
-/// A member that was told to stop is gone after this long.
+/// Time for a member to finish a graceful stop.
 const ROT_AFTER_US: Micros = 2_000_000;
-/// A start over rotten files has failed after this long, or not.
+/// Time by which a start on corrupt files has either failed or succeeded.
 const ROT_SEEN_US: Micros = 100_000;
 
-/// From one release to the next, and how long each is left alone.
+/// The releases of a rolling upgrade, in order.
 const RELEASES: [&str; 2] = ["3.5", "3.6"];
 
-/// Something that happens to the cluster, and when.
+/// An action on the cluster and its time.
 pub(crate) type Fault = (Micros, Action);
 
-/// What is planned so far, in the order of its planning, which counts at one instant.
+/// The planned faults. Those at the same instant run in planning order.
 #[derive(Default)]
 struct Plan(Vec<Fault>);
 
@@ -40,7 +40,7 @@ fn schedule_upgrades(options: SimOptions, members: u32, plan: &mut Plan) {
         let act = |kind| Action::Member { kind, member: member.clone() };
         let release = release.to_string();
         plan.schedule(time, act(Kind::Stop));
-        // Whoever does not stop in time is killed, as systemd would.
+        // A member that does not stop in time is killed, as systemd would do.
         plan.schedule(time + ROT_SEEN_US * 5, act(Kind::Kill));
         let upgrade = Action::Upgrade { member: member.clone(), release };
         plan.schedule(time + ROT_SEEN_US * 5 + 1, upgrade);
@@ -48,11 +48,11 @@ fn schedule_upgrades(options: SimOptions, members: u32, plan: &mut Plan) {
     }
 }
 
-/// Draws them all; how many there are, and what happens when.
+/// Generates all faults. Returns their number and the schedule.
 pub(crate) fn draw(options: SimOptions, swarm: &Swarm) -> (u32, Vec<Fault>) {
     let members = swarm.session.members;
     let mut plan = Plan::default();
-    // Operators of machines do that themselves.
+    // With machines, the operators do the upgrades.
     if options.upgrades && !options.machines {
         schedule_upgrades(options, members, &mut plan);
     }
@@ -62,7 +62,7 @@ pub(crate) fn draw(options: SimOptions, swarm: &Swarm) -> (u32, Vec<Fault>) {
         .into_iter()
         .map(|weight| if dice.percent(75) { weight } else { 0 })
         .collect();
-    // Members are changed only where all have been connected for five seconds (M4).
+    // Membership changes require all members to have been connected for five seconds.
     let calm_us = match swarm.mix.operator {
         Task::Change | Task::Replace => dice.pick(&[3_000_000, 10_000_000, 20_000_000]),
         Task::Ask => dice.pick(&[1_000_000, 3_000_000, 8_000_000]),
@@ -99,7 +99,7 @@ pub(crate) fn draw(options: SimOptions, swarm: &Swarm) -> (u32, Vec<Fault>) {
                 plan.schedule(time, Action::Cut { groups: two_sides(&mut dice, all) });
                 plan.schedule(cure_us, Action::Heal);
             }
-            // All at one instant: what was synced is there all the same.
+            // Kill all members at once. Synced data must survive.
             Some(5) => {
                 for number in 1..=members {
                     plan.schedule(time, act(Kind::Kill, &format!("m{number}")));
@@ -118,7 +118,8 @@ pub(crate) fn draw(options: SimOptions, swarm: &Swarm) -> (u32, Vec<Fault>) {
                 plan.schedule(cure_us + 1, act(Kind::Start, &name));
             }
             Some(8) => {
-                // A member that finds it refuses to start, and gets its disk back as it was.
+                // A member that detects the corruption refuses to start, and its disk is then
+                // repaired.
                 plan.schedule(time, act(Kind::Stop, &name));
                 let rot_us = time + ROT_AFTER_US;
                 for _ in 0..dice.within(1, 3) {
@@ -129,7 +130,7 @@ pub(crate) fn draw(options: SimOptions, swarm: &Swarm) -> (u32, Vec<Fault>) {
                 plan.schedule(start_us + ROT_SEEN_US, disk(&name, DiskFault::Heal));
                 plan.schedule(start_us + ROT_SEEN_US + 1, act(Kind::Start, &name));
             }
-            // One member stands between two sides that do not hear each other: both want its vote.
+            // One member bridges two partitioned sides, and both want its vote.
             Some(9) if members > 2 => {
                 let others = (1..=members).filter(|n| format!("m{n}") != name).collect();
                 plan.schedule(time, Action::Cut { groups: two_sides(&mut dice, others) });
@@ -154,7 +155,7 @@ fn disk(member: &str, fault: DiskFault) -> Action {
     Action::Disk { member: member.to_string(), fault }
 }
 
-/// A random cut of these members, at least two, into two sides, neither empty.
+/// Splits at least two members at random into two non-empty sides.
 fn two_sides(dice: &mut Dice, mut members: Vec<u32>) -> Vec<Vec<String>> {
     let mut take = || members.swap_remove(dice.below(members.len() as u64) as usize);
     let mut sides = vec![vec![format!("m{}", take())], vec![format!("m{}", take())]];

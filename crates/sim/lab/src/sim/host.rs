@@ -1,4 +1,4 @@
-//! The host of all simulated clients: it gives each agent its turns, and what it hears.
+//! The host of all simulated clients. It wakes each agent and routes responses to it.
 
 use std::collections::BTreeMap;
 
@@ -14,25 +14,25 @@ use crate::Micros;
 use crate::clients::ClientReport;
 use crate::clients::SimulatedClients;
 
-/// What a call or stream comes to.
+/// An event on a call or stream.
 #[derive(Clone, Debug)]
 pub(crate) enum Heard {
     Reply(Result<Bytes, Status>),
     Message(Bytes),
-    /// It did not get through.
+    /// The request did not reach a server.
     Refused,
-    /// Whether it did is unknown.
+    /// The request may or may not have reached a server.
     Lost,
 }
 
-/// One client, or what does one job.
+/// A simulated client or a single-purpose task.
 pub(crate) trait Agent {
     /// When it wants to be woken next.
     fn next_wake(&self) -> Option<Micros>;
     /// That time has come.
     fn wake(&mut self, now: Micros, mouth: &mut Mouth<'_>);
     fn hear(&mut self, now: Micros, call: u64, heard: Heard, mouth: &mut Mouth<'_>);
-    /// What it still waits for at the end of a run.
+    /// The result that it still awaits at the end of a run, if any.
     fn missing(&self, _: &View) -> Option<String> {
         None
     }
@@ -91,7 +91,7 @@ impl Clients {
         }
     }
 
-    /// Gives one agent the word.
+    /// Runs `act` on one agent.
     fn with(
         &mut self,
         at: usize,

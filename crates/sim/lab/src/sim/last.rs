@@ -1,5 +1,5 @@
-//! The last round: when everything is healed, every voter takes a put and answers a linearizable
-//! read, and what was put reaches the watch of everything.
+//! The final liveness check: once all faults are repaired, every voter must accept a put and answer
+//! a linearizable read, and the puts must reach the watch on all keys.
 
 use prost::Message;
 use proto::etcdserverpb::{PutRequest, PutResponse, RangeRequest};
@@ -13,7 +13,7 @@ use crate::Micros;
 
 const PATIENCE_US: Micros = 3_000_000;
 const BACK_OFF_US: Micros = 200_000;
-/// How often it looks whether the last phase has begun.
+/// How often to check whether the last phase has begun.
 const LOOK_US: Micros = 500_000;
 /// After this long in the last phase all that is under way has ended.
 const DRAIN_US: Micros = 3_000_000;
@@ -27,7 +27,7 @@ enum Step {
 pub(crate) struct LastRound {
     dice: Dice,
     began_us: Option<Micros>,
-    /// What is still to be done, in reverse; `None` before it begins.
+    /// The remaining steps in reverse order. `None` before the round begins.
     left: Option<Vec<(String, Step)>>,
     waiting: Option<u64>,
     wake_us: Option<Micros>,
@@ -51,7 +51,7 @@ impl LastRound {
             let voters = mouth.view.voters().into_iter();
             voters.flat_map(|to| [(to.clone(), Step::Get), (to, Step::Put)]).collect()
         });
-        // Who was removed meanwhile is not asked any more.
+        // Skip members that have been removed meanwhile.
         let voters = mouth.view.voters();
         left.retain(|(address, _)| voters.contains(address));
         let Some((address, step)) = left.last().cloned() else {

@@ -1,5 +1,5 @@
-//! A client that lives by a lease: it is granted one, hangs a key on it, renews it for a while over a
-//! stream (another one when that breaks), and then revokes it or lets it go.
+//! A client that holds a lease: it gets a grant, attaches a key, renews the lease for a while over
+//! a stream (reconnecting if that breaks), and then revokes it or lets it expire.
 
 use bytes::Bytes;
 use prost::Message;

@@ -1,7 +1,7 @@
-//! Members on machines of their own, each a service under systemd, and operators who type: they install etcd, start
-//! and stop it, bring one release after the other, build a lost machine anew, and sometimes set a clock wrong.
+//! Members as systemd services on separate machines, run by simulated operators. They install,
+//! start, stop and upgrade etcd, rebuild lost machines, and sometimes set a clock wrong.
 //!
-//! A machine is called as its member is, `m1`, so that one name serves for both.
+//! Each machine has its member's name, such as `m1`.
 
 use std::collections::BTreeMap;
 
@@ -17,25 +17,25 @@ use crate::{InProcess, Lab, Micros};
 
 /// Machines without a member at first.
 const SPARE: u32 = 2;
-/// What members are brought to, one after the other.
+/// The releases of a rolling upgrade, in order.
 const RELEASES: [&str; 2] = ["3.5.37", "3.6.17"];
-/// Who has not joined after so long is told anew who is there.
+/// A member that has not joined after this long gets an updated `--initial-cluster`.
 const PATIENCE_US: Micros = 8_000_000;
-/// What a removed member has to say takes no longer.
+/// Time for a removed member to send its last messages.
 const FAREWELL_US: Micros = 3_000_000;
 const DAY_S: i64 = 86_400;
 
-/// A machine that a member lives on, or could.
+/// A machine that can run a member.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Place {
     pub(crate) name: String,
     pub(crate) address: String,
-    /// Members show each other certificates.
+    /// Whether members use peer TLS.
     pub(crate) has_tls: bool,
 }
 
 impl Place {
-    /// Where the others find the member here, by the machine's address or by its name.
+    /// The member's peer URL, with the machine's address or name.
     pub(crate) fn peer_url(&self, by_name: bool) -> String {
         let host = if by_name { &self.name } else { &self.address };
         format!("{}://{host}:2380", if self.has_tls { "https" } else { "http" })
@@ -69,9 +69,9 @@ pub(crate) fn build(session: &mut SessionOptions, has_tls: bool) -> Vec<Place> {
 
 enum Deed {
     Act(Action),
-    /// Somebody types that at the console of a machine.
+    /// A machine and a line to enter at its console.
     Type(String, String),
-    /// From here on that is what gets installed.
+    /// The release to install from now on.
     Release(&'static str),
 }
 
@@ -79,17 +79,17 @@ pub(crate) struct Machines {
     places: Vec<Place>,
     /// How many of them have a member at first.
     members: usize,
-    /// What is still to be done, by time and in the order of its planning.
+    /// The pending actions, by time and planning order.
     deeds: BTreeMap<(Micros, u64), Deed>,
     planned: u64,
     /// How long systemd waits before it starts a member again.
     restart_ms: u64,
     release: Option<&'static str>,
-    /// By how much clocks are wrong.
+    /// Each machine's clock skew.
     skews_s: BTreeMap<String, i64>,
-    /// Since when machines have no member any more.
+    /// When each machine's member was removed.
     removed_us: BTreeMap<String, Micros>,
-    /// Members that were added, and when each was told last who is there.
+    /// Added members, and when each last got its `--initial-cluster`.
     joined: BTreeMap<u64, Micros>,
     dice: Dice,
 }
@@ -136,7 +136,7 @@ impl Machines {
         self.plan(time, Deed::Type(machine.into(), line));
     }
 
-    /// An authority, and a certificate for each machine, made at the client.
+    /// The script that creates a CA and a certificate per machine, on the client.
     fn certificates(&self) -> String {
         let hosts = self.places.iter().map(|place| format!("{}={}", place.name, place.address));
         let hosts: Vec<String> = hosts.collect();
@@ -153,8 +153,8 @@ impl Machines {
         )
     }
 
-    /// What somebody types on a machine to run a member there. Whoever joins begins with an empty directory;
-    /// whoever had begun to join keeps what it has, since it may have a vote by now.
+    /// The script that sets up a member on a machine. A new member starts with an empty directory.
+    /// One that has already begun to join keeps its data, since it may have voted.
     fn installation(&self, at: usize, all: &[(String, String)], joins: bool) -> String {
         let place = &self.places[at];
         let Place { name, address, .. } = place;
@@ -234,7 +234,7 @@ impl Machines {
     }
 
     fn act(&mut self, run: &mut InProcess, action: &Action) {
-        // Refused where it does not apply, which is what is wanted.
+        // An action that does not apply is refused, as intended.
         let done = run.lab_mut().act(action).is_ok();
         match action {
             Action::Clock { machine, by_s } if done => {
@@ -246,7 +246,7 @@ impl Machines {
     }
 }
 
-/// Puts a release's programs in place of those that are there.
+/// The command that installs a release over the existing binaries.
 fn download(release: &str) -> String {
     format!(
         "cd /tmp; wget -q https://github.com/etcd-io/etcd/releases/download/v{release}/etcd-v{release}-linux-amd64.tar.gz \
@@ -259,7 +259,7 @@ impl Site for Machines {
         self.places[..self.members].iter().map(|place| format!("{}:2379", place.address)).collect()
     }
 
-    /// Signals come from outside; who starts and stops a member does it as a service's.
+    /// Starts and stops go through `systemctl`. Other faults are applied directly.
     fn take_faults(&mut self, _: &mut InProcess, faults: Vec<Fault>) {
         for (time, action) in faults {
             let verb = match &action {
@@ -291,7 +291,7 @@ impl Site for Machines {
                 Deed::Release(release) => self.release = Some(release),
             }
         }
-        // Nobody reads what the consoles say.
+        // Console output is discarded.
         run.take_events();
     }
 
@@ -368,14 +368,15 @@ impl Site for Machines {
 }
 
 impl Machines {
-    /// Whether that is a member of the beginning, which starts by itself.
+    /// Whether this is an initial member, which starts without the operator.
     fn is_first(&self, at: usize, member: &MemberInfo) -> bool {
         let urls = [self.places[at].peer_url(false)];
         at < self.members && member::id::member_id(&urls, "etcd-cluster", None) == member.id
     }
 
-    /// A member that was removed would start in vain for ever. It is left alone at first: a leader has to tell the
-    /// others that it is gone, or the last of them would wait for its vote.
+    /// Stops removed members, which would otherwise restart and fail forever. Waits first, because
+    /// a removed leader must still replicate its removal, or the last member would wait for its
+    /// vote.
     fn stop_removed(&mut self, run: &InProcess, members: &[MemberInfo]) {
         if members.is_empty() {
             return;

@@ -1,7 +1,7 @@
-//! One simulated run under all checkers: clients that use the whole API, an operator who changes the
-//! members, a flaky network, and faults drawn from the seed. It ends with everything healed, and the
-//! cluster must come back: every member healthy, a put and a read through each, and every watch
-//! caught up.
+//! One simulated run under all checkers: clients that use the whole API, an operator who changes
+//! the membership, a flaky network, and faults generated from the seed. At the end all faults are
+//! repaired and the cluster must recover: every member is healthy and serves a put and a read, and
+//! every watch catches up.
 
 mod admin;
 mod client;
@@ -36,23 +36,23 @@ use processes::Processes;
 use site::Site;
 use swarm::Swarm;
 
-/// The load goes on for so long after all faults are cured.
+/// How long the load continues after all faults are repaired.
 const AFTER_HEALING_US: Micros = 5_000_000;
 /// A graceful stop takes no longer than that.
 const STOPPING_US: Micros = 2_000_000;
 /// Time for the last round and for all leases to end, on top.
 const LAST_US: Micros = 25_000_000;
-/// Whoever lags behind at the end gets that much more.
+/// Extra time for members that still lag at the end.
 const PATIENCE_US: Micros = 3_000_000;
-/// The same for operators who may still have two machines to build anew, each of their requests with a patience
-/// of its own.
+/// Extra time for operators, who may still have two machines to rebuild, with a timeout for each
+/// request.
 const OPERATORS_US: Micros = 60_000_000;
-/// How often the run looks whether a new member needs a process.
+/// How often the run checks whether a new member needs a process.
 const LOOK_US: Micros = 250_000;
-/// How many of a hundred new members are killed while they are still learning.
+/// Percentage of new members that are killed while catching up.
 const TROUBLE_PERCENT: u64 = 40;
 
-/// What a run was and what the checkers said.
+/// A run's parameters and results.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SimReport {
     pub seed: u64,
@@ -61,25 +61,25 @@ pub struct SimReport {
     /// Members that joined later.
     pub joined: u32,
     pub profile: String,
-    /// What the members are in the end.
+    /// The members' releases at the end.
     pub releases: BTreeSet<String>,
     pub faults: u32,
     pub events: u64,
     /// Virtual time that it took.
     pub time_us: Micros,
     pub ops: BTreeMap<&'static str, OpCount>,
-    /// Texts of failures that clients heard.
+    /// Error texts that clients received, with counts.
     pub refusals: BTreeMap<String, u64>,
     pub tally: Tally,
     pub disks: DiskTally,
     /// Violations of checked properties, and of liveness at the end.
     pub failures: Vec<String>,
-    /// What happened last, of a run that failed.
+    /// The end of the event log, if the run failed.
     pub log: Vec<frame::LogLine>,
     pub trace_hash: String,
 }
 
-/// How a run is made.
+/// Settings of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SimOptions {
     pub seed: u64,
@@ -89,9 +89,9 @@ pub struct SimOptions {
     pub planted: Option<Planted>,
     /// Members begin as 3.4, and are replaced one by one, release by release.
     pub upgrades: bool,
-    /// Each member is a service on a machine of its own, where operators type.
+    /// Each member is a service on a separate machine, managed by simulated operators.
     pub machines: bool,
-    /// Clients are people with `kubectl`, and what they make is judged (`kubernetes`).
+    /// The clients are `kubectl` users, and their objects are checked (`kubernetes`).
     pub kubernetes: bool,
 }
 
@@ -117,11 +117,12 @@ pub fn simulate(options: SimOptions) -> SimReport {
     if options.upgrades {
         swarm.session.profile = "3.4".into();
         if !options.machines {
-            // Whoever joins would be of the first release.
+            // A joining member would run the first release.
             swarm.mix.operator = Task::Ask;
         }
-        // Releases decide two things differently as an entry is applied, and come to different states, as real
-        // ones do: who may compact with auth, and whether nested transactions cost space where there is none.
+        // As in real etcd, releases differ in two decisions at apply time and would diverge: who
+        // may compact with auth enabled, and whether nested transactions count against an exhausted
+        // quota.
         (swarm.mix.auth, swarm.mix.quota) = (false, false);
         swarm.flags.quota_backend_bytes = 0;
         // 3.6 keeps tombstones that older ones drop, so states differ until the next compaction.
@@ -147,7 +148,7 @@ pub fn simulate(options: SimOptions) -> SimReport {
     let mut driver = Driver { run, site };
     driver.run_until(options.duration_us);
     driver.heal_all();
-    // Who was told to stop may have gone only now.
+    // A member that was stopping may have exited only now.
     driver.run_until(options.duration_us + STOPPING_US);
     driver.heal_all();
     driver.run_until(options.duration_us + AFTER_HEALING_US);
@@ -168,19 +169,19 @@ pub fn simulate(options: SimOptions) -> SimReport {
     driver.report(options, &swarm, faults, Vec::new())
 }
 
-/// Runs one seed over the cluster that a scene begins, which must be Kubernetes on machines: the same people, and
-/// faults of its programs and cables.
+/// Runs one seed on a scene's cluster, which must be Kubernetes on machines. Uses the same
+/// simulated users, with program kills and partitions.
 pub fn simulate_scene(options: SimOptions, scene: &frame::Scene) -> SimReport {
     kubernetes::simulate_scene(options, scene)
 }
 
-/// Runs the world on, and lets those who look after the members do so.
+/// Advances the world and runs the site that manages the members.
 struct Driver {
     run: InProcess,
     site: Box<dyn Site>,
 }
 
-/// The place of a member in the world.
+/// The world's index of the member with this id.
 fn actor_of(run: &InProcess, id: u64) -> Option<u16> {
     let world = run.lab().world();
     (0..world.member_count() as u16).find(|at| world.member_id(*at) == id)
@@ -203,7 +204,8 @@ impl Driver {
         }
     }
 
-    /// The members as the leader, or else whoever was heard of last, knows them.
+    /// The member list according to the leader or, without one, the member with the highest applied
+    /// index.
     fn members(&self) -> Vec<MemberInfo> {
         let world = self.run.lab().world();
         let by_applied = || {
@@ -215,7 +217,7 @@ impl Driver {
         who.map(|at| world.membership(at).to_vec()).unwrap_or_default()
     }
 
-    /// Some client still waits for what it must get.
+    /// Whether any client still awaits a required result.
     fn is_missing_something(&mut self) -> bool {
         let clients = self.run.lab_mut().clients_mut();
         clients.is_some_and(|clients| !clients.report().missing.is_empty())
@@ -226,7 +228,7 @@ impl Driver {
         self.site.heal(&mut self.run, &members);
     }
 
-    /// What is not as it should be long after everything was healed.
+    /// The liveness failures that remain after all faults were repaired.
     fn not_alive(&self) -> Vec<String> {
         let world = self.run.lab().world();
         let members = self.members();

@@ -1,7 +1,9 @@
-//! Who looks after the members: asks who there is, adds learners and voters, promotes, updates and removes;
-//! or puts new members in the place of those whose disks are lost, of which there are never more than a
-//! minority. Whoever lost its disk never comes back as who it was, since it forgot its votes. Processes for
-//! new members are started by the run itself, which sees whom the cluster has been given.
+//! The simulated operator. It lists members, adds learners and voters, and promotes, updates and
+//! removes them. Alternatively it replaces members that lost their disks, never more than a
+//! minority at once.
+//!
+//! A member that lost its disk never returns under the same id, since it forgot its votes. The run
+//! itself starts the processes of added members.
 
 use proto::etcdserverpb::{
     Member, MemberAddRequest, MemberListRequest, MemberPromoteRequest, MemberRemoveRequest,
@@ -20,12 +22,12 @@ use crate::Micros;
 const ADDITIONS_MAX: u32 = 8;
 const PATIENCE_US: Micros = 9_000_000;
 
-/// What an operator is there for.
+/// The operator's job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Task {
-    /// It only asks who there is.
+    /// Only lists the members.
     Ask,
-    /// It changes who there is, for no reason.
+    /// Changes the membership at random.
     Change,
     /// Disks get lost, and it replaces their members.
     Replace,
@@ -42,7 +44,7 @@ pub(crate) struct Operator {
     wake_us: Option<Micros>,
 }
 
-/// Client port of the so-manieth added member; its peer port is the next one.
+/// Client port of the nth added member. Its peer port is one higher.
 fn added_port(number: u32) -> u16 {
     (3000 + 10 * number) as u16
 }
@@ -77,7 +79,7 @@ impl Operator {
         let members = mouth.view.members.clone();
         let voters: Vec<&Member> = members.iter().filter(|member| !member.is_learner).collect();
         if voters.is_empty() {
-            // Asked of one that joins and knows nobody yet.
+            // The list came from a joining member that knows no peers yet.
             return;
         }
         if let Some(learner) = members.iter().find(|member| member.is_learner) {
@@ -114,8 +116,8 @@ impl Operator {
         }
     }
 
-    /// Another peer URL for a member: where all live on one machine the others find it all the same; elsewhere
-    /// its machine has a name beside its address.
+    /// A different but still working peer URL for a member. On a single machine any URL works. With
+    /// separate machines it switches between name and address.
     fn other_url(&self, id: u64, mouth: &Mouth<'_>) -> String {
         let member = mouth.view.members.iter().find(|member| member.id == id);
         let urls = member.map(|member| &member.peer_ur_ls[..]).unwrap_or_default();
@@ -125,7 +127,7 @@ impl Operator {
         }
     }
 
-    /// Where one more member can live; None while every machine has one.
+    /// A peer URL for a new member, or `None` if every machine already has one.
     fn new_url(&self, mouth: &Mouth<'_>) -> Option<String> {
         let View { places, members, .. } = &*mouth.view;
         if places.is_empty() {
@@ -135,7 +137,7 @@ impl Operator {
         places.iter().find(is_free).map(|place| place.peer_url(false))
     }
 
-    /// The next step to where nobody is missing. From there some disks get lost.
+    /// Takes the next step towards full membership. Once that is reached, destroys some disks.
     fn replace(&mut self, now: Micros, mouth: &mut Mouth<'_>) {
         let members = mouth.view.members.clone();
         if members.is_empty() {
@@ -202,7 +204,7 @@ impl Agent for Operator {
             mouth.view.count(name, How::Unknown);
             return self.rest(now);
         }
-        // Who there is has to be known to the end: the last round asks all of them.
+        // Keep the member list current until the end, because the last round calls every member.
         self.list(now, mouth);
     }
 

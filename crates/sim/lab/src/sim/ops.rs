@@ -1,4 +1,4 @@
-//! The operations of simulated clients: requests of every kind, drawn.
+//! Random requests of every kind for the simulated clients.
 
 use bytes::Bytes;
 use prost::Message;
@@ -59,7 +59,7 @@ impl Kind {
         Kind::AlarmList,
     ];
 
-    /// The most that it may weigh in a mix.
+    /// Its maximum weight in a mix.
     pub(crate) fn weight_max(self) -> u64 {
         match self {
             Kind::Put => 30,
@@ -94,7 +94,7 @@ impl Kind {
         }
     }
 
-    /// Draws a request: gRPC's path and the message.
+    /// Generates a request: the gRPC path and the message.
     pub(crate) fn request(self, dice: &mut Dice, view: &mut View) -> (&'static str, Bytes) {
         match self {
             Kind::Put => (method::kv::PUT, encoded(&put(dice, view, true))),
@@ -172,7 +172,7 @@ pub(crate) fn alarm(action: AlarmAction, member_id: u64) -> AlarmRequest {
     AlarmRequest { action: action as i32, member_id, alarm: kind as i32 }
 }
 
-/// A put whose value nobody else ever writes.
+/// A put with a unique value.
 pub(crate) fn put(dice: &mut Dice, view: &mut View, alone: bool) -> PutRequest {
     let mut put = PutRequest {
         key: key(dice, view),
@@ -183,7 +183,7 @@ pub(crate) fn put(dice: &mut Dice, view: &mut View, alone: bool) -> PutRequest {
     match dice.below(10) {
         0 | 1 => put.lease = lease(dice, view),
         2 => put.ignore_lease = true,
-        // Then the request itself is not unique any more, which is fine when it stands alone.
+        // The request is then no longer unique, which is fine outside a transaction.
         3 if alone => {
             put.ignore_value = true;
             put.value = Bytes::new();
@@ -221,8 +221,8 @@ fn range(dice: &mut Dice, view: &mut View) -> RangeRequest {
     range
 }
 
-/// A transaction of up to three operations a branch. Its puts are to different keys mostly, as
-/// otherwise it is refused (T6).
+/// A transaction of up to three operations per branch. Its puts mostly use different keys, as etcd
+/// rejects duplicates.
 fn txn(dice: &mut Dice, view: &mut View, depth: u32) -> TxnRequest {
     let compare = (0..dice.below(3)).map(|_| compare(dice, view)).collect();
     let mut branch = |dice: &mut Dice| -> Vec<RequestOp> {
@@ -236,8 +236,8 @@ fn txn(dice: &mut Dice, view: &mut View, depth: u32) -> TxnRequest {
 fn op(dice: &mut Dice, view: &mut View, depth: u32) -> RequestOp {
     let request = match dice.below(8) {
         0 | 1 => Union::RequestRange(range(dice, view)),
-        // One key at one revision twice confuses watchers: deletes that etcd does not see in the way of
-        // a put (T6) stay out.
+        // Two events for one key at one revision confuse watchers, so avoid deletes whose overlap
+        // with a put etcd does not detect.
         2 if depth > 0 => {
             let delete = delete(dice, view);
             let range_end =
@@ -298,7 +298,7 @@ pub(crate) fn span(dice: &mut Dice, view: &View) -> (Bytes, Bytes) {
     }
 }
 
-/// Mostly not long ago; at times long ago, or still to come.
+/// A revision that is usually recent, and sometimes old or in the future.
 pub(crate) fn old_revision(dice: &mut Dice, view: &View) -> i64 {
     let revision = match dice.below(20) {
         0 => 1 + dice.below(view.revision.max(1) as u64) as i64,

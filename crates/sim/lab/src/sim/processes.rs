@@ -42,7 +42,8 @@ impl Processes {
         name
     }
 
-    /// Who was killed before it had joined starts only if it knows who has gone or come since.
+    /// Updates `--initial-cluster` for members killed before they joined, which cannot start with a
+    /// stale one.
     fn tell_members_again(&self, run: &mut InProcess, members: &[MemberInfo]) {
         for member in members.iter().filter(|member| !member.is_started()) {
             let added = member.peer_urls.first().and_then(|url| self.added.get(url));
@@ -52,7 +53,7 @@ impl Processes {
         }
     }
 
-    /// A place for a member that joins.
+    /// Adds a slot for a joining member.
     fn add(&mut self, run: &mut InProcess, url: &str) -> Option<u16> {
         let port: u16 = url.rsplit_once(':')?.1.parse().ok()?;
         let lab = run.lab_mut();
@@ -72,7 +73,7 @@ impl Processes {
         Some(actor)
     }
 
-    /// At times a new member is killed while it is still learning.
+    /// Sometimes kills a new member while it is catching up.
     fn trouble(&mut self, run: &mut InProcess, name: &str) {
         if !self.dice.percent(TROUBLE_PERCENT) {
             return;
@@ -131,7 +132,7 @@ impl Site for Processes {
         let _ = lab.act(&Action::Heal);
         for number in 1..=lab.world().member_count() {
             let member = format!("m{number}");
-            // Refused where it does not apply, which is what is wanted.
+            // An action that does not apply is refused, as intended.
             let _ = lab.act(&Action::Member { kind: Kind::Resume, member: member.clone() });
             let heal = DiskFault::Heal;
             let _ = lab.act(&Action::Disk { member: member.clone(), fault: heal });

@@ -1,4 +1,4 @@
-//! Where the members of a run live, and who looks after their processes.
+//! Where the members of a run are hosted, and how their processes are managed.
 
 use member::MemberInfo;
 
@@ -8,19 +8,19 @@ use crate::{InProcess, Lab, Micros};
 pub(crate) trait Site {
     /// Where clients find the first members.
     fn endpoints(&self, lab: &Lab) -> Vec<String>;
-    /// What is to go wrong, and its cures.
+    /// Schedules the faults and their repairs.
     fn take_faults(&mut self, run: &mut InProcess, faults: Vec<Fault>);
-    /// When somebody does something here next.
+    /// The time of its next action.
     fn next_us(&self) -> Option<Micros> {
         None
     }
-    /// Does what is due.
+    /// Runs the actions that are due.
     fn act_now(&mut self, _run: &mut InProcess) {}
-    /// These members lose their disks, or more.
+    /// Destroys these members' disks or machines.
     fn lose(&mut self, _run: &mut InProcess, _ids: Vec<u64>) {}
-    /// Starts processes for members that the cluster was given.
+    /// Starts processes for newly added members.
     fn look(&mut self, _run: &mut InProcess, _members: &[MemberInfo]) {}
-    /// From here on nothing is wrong any more.
+    /// Repairs all faults and injects no more.
     fn heal(&mut self, run: &mut InProcess, members: &[MemberInfo]);
     /// Members that were added and started.
     fn joined(&self) -> u32 {

@@ -1,5 +1,5 @@
-//! What one seed's run is like: each draws its own subset of everything (swarm testing), so that rare
-//! combinations come up and one kind of trouble cannot hide another.
+//! The configuration of one seed's run. Each run picks a random subset of features (swarm testing),
+//! so that rare combinations occur and one kind of fault cannot mask another.
 
 use cluster::{NetworkOptions, Planted, WorldOptions};
 use frame::SessionOptions;
@@ -10,7 +10,7 @@ use super::machines::Place;
 use super::operator::Task;
 use super::ops::Kind;
 
-/// Everything that is drawn before a run.
+/// All settings generated before a run.
 #[derive(Clone, Debug)]
 pub(crate) struct Swarm {
     pub(crate) session: SessionOptions,
@@ -19,7 +19,7 @@ pub(crate) struct Swarm {
     pub(crate) mix: Mix,
 }
 
-/// What the clients do.
+/// The clients' workload.
 #[derive(Clone, Debug)]
 pub(crate) struct Mix {
     pub(crate) clients: u64,
@@ -32,17 +32,17 @@ pub(crate) struct Mix {
     /// Clients that want the same lock or leadership.
     pub(crate) contenders: u64,
     pub(crate) watchers: u64,
-    /// What somebody does about the members.
+    /// The operator's job.
     pub(crate) operator: Task,
-    /// Somebody sets up users, enables auth and disables it.
+    /// An agent creates users, enables auth and later disables it.
     pub(crate) auth: bool,
-    /// The quota is tiny; somebody makes room and disarms alarms.
+    /// The quota is tiny, and an agent frees space and disarms alarms.
     pub(crate) quota: bool,
     /// Bytes of a value.
     pub(crate) value_bytes: u64,
-    /// Clients of the old API, which the members serve if there are any.
+    /// Number of v2 clients. The members enable the v2 API if there are any.
     pub(crate) v2_clients: u64,
-    /// The machines that members can live on; none where all live on one.
+    /// The machines that can run members. Empty if all run on one machine.
     pub(crate) places: Vec<Place>,
 }
 
@@ -69,8 +69,8 @@ impl Swarm {
             ..WorldOptions::new(seed)
         };
         let mut mix = Mix::draw(&mut dice);
-        // A learner takes no defragmentation and raises the alarm all the same, in etcd too: where space
-        // is short there is none.
+        // As in etcd, a learner refuses defragmentation but can still raise the alarm, so runs with
+        // a tiny quota have no learners.
         if mix.quota || members == 1 && mix.operator == Task::Replace {
             mix.operator = Task::Ask;
         }
@@ -113,7 +113,7 @@ impl Mix {
             let most = kind.weight_max();
             weights.push(if dice.percent(70) { dice.within(1, most) } else { 0 });
         }
-        // Nothing can be seen in a store that nobody writes to.
+        // Always include puts, or there is nothing to check.
         weights[0] = weights[0].max(3);
         Mix {
             clients: dice.within(2, 16),

@@ -1,6 +1,6 @@
-//! Clients of the old API: a few keys that are set, compared and swapped, made, deleted and read
-//! through raft (`quorum=true`). At the end the history of each key must have an order that explains
-//! it (V13), and what was done before something else began must have the lower index.
+//! Clients of the v2 API. They set, compare-and-swap, create, delete and read (`quorum=true`) a few
+//! keys. At the end each key's history must be linearizable, and a change that finished before
+//! another began must have the lower index.
 
 use history::linearizable::{Model, Operation, Verdict, check};
 use prost::Message;
@@ -12,10 +12,10 @@ use super::view::{How, Mouth, Phase, User};
 use crate::Micros;
 
 const BACK_OFF_US: Micros = 100_000;
-/// Work for one run's verdict, in steps of the model.
+/// Budget of the linearizability check, in model steps.
 const STEPS_MAX: u64 = 2_000_000;
 
-/// What was asked of a key.
+/// An operation on a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Op {
     Set(u64),
@@ -30,17 +30,17 @@ enum Op {
     Get,
 }
 
-/// What came back: the value after it, and the index of the change.
+/// The result of an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Answer {
     /// The value that a read found.
     Found(u64),
     Changed,
-    /// 100.
+    /// Error code 100.
     NotFound,
-    /// 101.
+    /// Error code 101.
     Differs,
-    /// 105.
+    /// Error code 105.
     Exists,
 }
 
@@ -50,7 +50,7 @@ pub(crate) struct Done {
     key: u64,
     op: Op,
     asked_us: Micros,
-    /// Answer, time, and the index of what it changed (0 for nothing).
+    /// The result, its time, and the index of the change (0 for none).
     answered: Option<(Answer, Micros, u64)>,
 }
 
@@ -191,8 +191,8 @@ fn request(key: u64, op: Op) -> Request {
     }
 }
 
-/// What an answer says for sure, with the index of a change; `None` where it may or may not have
-/// happened (such as a time-out inside the member).
+/// Parses a definite result and the index of its change. `None` if the outcome is unknown, as after
+/// a timeout inside the member.
 fn answer(op: Op, reply: &[u8]) -> Option<(Answer, u64)> {
     let response = Response::decode(reply).ok()?;
     let body = std::str::from_utf8(&response.body).ok()?;
@@ -216,7 +216,7 @@ fn number(body: &str, before: &str) -> Option<u64> {
     rest[..end].parse().ok()
 }
 
-/// One key: its value, or that it is not there.
+/// The model of one key: its value, or `None` if it does not exist.
 struct Register;
 
 impl Model for Register {
@@ -253,7 +253,7 @@ impl Model for Register {
     }
 }
 
-/// What no run may show.
+/// The violations in a history.
 pub(crate) fn violations(history: &[Done]) -> Vec<String> {
     let operations: Vec<_> = history
         .iter()
@@ -318,7 +318,7 @@ mod tests {
     }
 
     #[test]
-    fn what_may_have_happened_explains_what_is_seen_later() {
+    fn a_write_with_an_unknown_outcome_may_be_read_later() {
         let unknown = Done { key: 1, op: Op::Set(9), asked_us: 0, answered: None };
         let read = done(Op::Get, 20, Answer::Found(9), 30, 0);
         assert_eq!(violations(&[unknown, read]), Vec::<String>::new());

@@ -1,4 +1,4 @@
-//! What all simulated clients of a run know together, and how they speak: the state between agents.
+//! The state shared by all simulated clients of a run, and their interface for sending requests.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,7 +17,7 @@ use crate::clients::{ClientReport, OpCount};
 /// Leases remembered for puts and the like.
 const LEASES_MAX: usize = 12;
 
-/// Who a client is while auth is on.
+/// A client's user while auth is enabled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum User {
     Root,
@@ -37,10 +37,10 @@ impl User {
 /// How far the run is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Phase {
-    /// Everybody does what the mix says.
+    /// The agents run the workload.
     Load,
-    /// Nobody begins anything new; auth and alarms are taken back, and then a last round shows that
-    /// everything works again.
+    /// No new work starts. Auth is disabled and alarms are disarmed, and then a last round checks
+    /// that the cluster works.
     Last,
 }
 
@@ -50,27 +50,27 @@ pub(crate) struct View {
     pub(crate) keys: u64,
     value_bytes: usize,
     values: u64,
-    /// The machines that members can live on; none where all live on one.
+    /// The machines that can run members. Empty if all run on one machine.
     pub(crate) places: Vec<Place>,
-    /// The newest revision that anybody was told.
+    /// The highest revision returned to any client.
     pub(crate) revision: i64,
     pub(crate) leases: Vec<i64>,
     pub(crate) members: Vec<Member>,
     pub(crate) endpoints: Vec<String>,
-    /// Members whose disks are lost, by id; and those of them that do not know it yet.
+    /// Ids of the members whose disks are lost, and of those whose loss has not been applied yet.
     pub(crate) lost: BTreeSet<u64>,
     pub(crate) losses: Vec<u64>,
     tokens: BTreeMap<User, String>,
     pub(crate) logins_wanted: BTreeSet<User>,
-    /// Auth may be on, or the alarm be up: somebody still has to take it back.
+    /// Auth may still have to be disabled, or an alarm disarmed.
     pub(crate) auth_to_undo: bool,
     pub(crate) alarms_to_undo: bool,
     /// Revision of the last round's put.
     pub(crate) last_revision: i64,
-    /// Of locks and leaderships, over the whole run.
+    /// All lock and leadership holds of the run.
     pub(crate) holds: Vec<Hold>,
     pub(crate) violations: Vec<String>,
-    /// What clients of the old API did.
+    /// The history of the v2 clients.
     pub(crate) v2: Vec<super::v2::Done>,
     counts: BTreeMap<&'static str, OpCount>,
     refusals: BTreeMap<String, u64>,
@@ -155,19 +155,19 @@ impl View {
         self.leases.push(id);
     }
 
-    /// Who is there, and where they listen.
+    /// Updates the members and endpoints from a MemberList response.
     pub(crate) fn learn_members(&mut self, reply: &Bytes) {
         let Ok(response) = MemberListResponse::decode(reply.clone()) else { return };
         let endpoints: Vec<String> = response.members.iter().filter_map(endpoint).collect();
-        // Who knows only a few may lose all of them, and with them the way to the rest: early on most
-        // have not published yet where they listen.
+        // Keep the old endpoints unless most members have published theirs, which early on they
+        // have not. Clients with only a few endpoints could lose them all.
         if endpoints.len() * 2 > response.members.len() {
             self.endpoints = endpoints;
         }
         self.members = response.members;
     }
 
-    /// A refusal may mean that somebody has to log in.
+    /// Counts an error, and requests a login if the error calls for one.
     pub(crate) fn learn_failure(&mut self, what: &str, user: User, status: &Status) {
         *self.refusals.entry(format!("{what}: {}", status.message)).or_default() += 1;
         let needs_login =
@@ -196,7 +196,7 @@ impl View {
         self.endpoints[dice.below(self.endpoints.len() as u64) as usize].clone()
     }
 
-    /// Endpoints of all voters; of everybody before anybody asked who there is.
+    /// Endpoints of all voters, or all endpoints before the first member list.
     pub(crate) fn voters(&self) -> Vec<String> {
         if self.members.is_empty() {
             return self.endpoints.clone();
@@ -205,7 +205,7 @@ impl View {
         voters.filter_map(endpoint).collect()
     }
 
-    /// Id of some voter; 0 before anybody asked who there is.
+    /// The id of a random voter, or 0 before the first member list.
     pub(crate) fn some_voter(&self, dice: &mut Dice) -> u64 {
         let voters: Vec<u64> =
             self.members.iter().filter(|member| !member.is_learner).map(|m| m.id).collect();
@@ -218,11 +218,11 @@ fn endpoint(member: &Member) -> Option<String> {
     member.client_ur_ls.first().map(|url| url.trim_start_matches("http://").to_owned())
 }
 
-/// What an agent says in one turn.
+/// An agent's context for sending requests in one turn.
 pub(crate) struct Mouth<'a> {
     pub(crate) view: &'a mut View,
     pub(crate) out: &'a mut Vec<HostOutput>,
-    /// Who hears the answer of each open call.
+    /// The agent that owns each open call.
     pub(crate) owners: &'a mut BTreeMap<u64, usize>,
     pub(crate) last_call: &'a mut u64,
     pub(crate) agent: usize,

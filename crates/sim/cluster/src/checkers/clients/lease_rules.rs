@@ -1,16 +1,15 @@
-//! Lease rules (L4 to L6): nobody but a client ends a lease before its time to live has passed since
-//! it was granted, or since the client asked for a renewal that was granted; and somebody ends it
-//! soon after, once there is a leader to do so.
+//! Lease expiry. Unless a client revokes it, a lease lives for at least its TTL after the grant or
+//! the last successful renewal. It expires soon after that, provided there is a leader.
 //!
-//! The times are the ends that can be known from outside: a grant counts from when anybody first
-//! applied it, a renewal from when its client asked. Two kinds of renewals do not count, as etcd 3.4
-//! and 3.5.1 grant them without looking: by a leader that was deposed and does not know it yet, and by
-//! a new one that has not applied its predecessor's entries yet, where the lease's end may be.
+//! Only externally visible times are used: a grant counts from when the first member applied it, a
+//! renewal from when the client sent it. Two kinds of renewal are ignored because etcd 3.4 and
+//! 3.5.1 grant them unchecked: those by a deposed leader that has not noticed yet, and those by a
+//! new leader that has not yet applied its predecessor's entries, which may revoke the lease.
 //!
-//! A leader offers a revocation again when the first is slow to come back. If somebody grants the
-//! same id anew meanwhile, the second revocation ends the new lease, in etcd as here: the log knows
-//! leases by their ids alone. So a lease that follows an expired one of its id is judged only once
-//! such a revocation must have come through.
+//! A leader proposes a revocation again if the first is slow to commit. If a client grants the same
+//! id in between, the second revocation ends the new lease, in etcd as here, because the log
+//! identifies leases only by id. A lease that reuses an expired id is therefore checked only after
+//! any such revocation must have been applied.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -26,25 +25,25 @@ use proto::method;
 use super::{Judged, Property, What};
 use crate::Micros;
 
-/// The shortest lease (L2).
+/// The minimum lease TTL.
 const TTL_S_MIN: i64 = 2;
-/// A new leader gives every lease an election timeout more (L5).
+/// A new leader extends every lease by one election timeout.
 const EXTENSION_US: Micros = 1_000_000;
-/// For looking every 500 ms, offering a revocation again after 3 s when it got lost, twice, and a
-/// process that stood still meanwhile.
+/// Allows for the 500 ms expiry scan, two retries of a lost revocation (3 s each) and a process
+/// pause.
 const SLACK_US: Micros = 10_000_000;
-/// Overdue leases are looked for this often.
+/// Interval between checks for overdue leases.
 const LOOK_US: Micros = 500_000;
 
 #[derive(Default)]
 struct Lease {
-    /// As the client was told; before that as the log says.
+    /// The TTL returned to the client or, until then, the TTL in the log entry.
     ttl_s: i64,
-    /// From when its time counts for sure.
+    /// The earliest time from which the TTL may count.
     counts_from_us: Micros,
-    /// The latest that it may have been granted or renewed.
+    /// The latest time at which it may have been granted or renewed.
     touched_us: Micros,
-    /// Until when a second revocation of an expired lease of this id may still come.
+    /// Until this time, a duplicate revocation of an expired lease with this id may still arrive.
     shadowed_until_us: Micros,
     overdue: bool,
 }
@@ -52,16 +51,16 @@ struct Lease {
 #[derive(Default)]
 pub(super) struct LeaseRules {
     leases: BTreeMap<i64, Lease>,
-    /// Leases that a client wanted to end.
+    /// Leases that a client asked to revoke.
     revoked: BTreeSet<i64>,
-    /// Leases that ended because their time was up.
+    /// Leases that expired.
     expired_ids: BTreeSet<i64>,
-    /// Renewals under way of each stream: the lease, and when it was asked.
+    /// Pending renewals per stream: the lease id and the time of the request.
     renewals: BTreeMap<(u16, u64), VecDeque<(i64, Micros)>>,
-    /// Members that take themselves for the leader, and since when those are the same.
+    /// Members that consider themselves leader, and the time this set last changed.
     leaders: BTreeSet<u16>,
     leaders_since_us: Micros,
-    /// When a leader's first entry was applied last.
+    /// When a new leader's first entry was last applied.
     term_applied_us: Micros,
     looked_us: Micros,
     expired: u64,

@@ -1,5 +1,5 @@
-//! Linearizability (G1): the applied log is the one order in which everything happened, and every
-//! answer is what a correct etcd says at its place ([`history::kv`]).
+//! Linearizability: the applied log gives the total order of operations, and every response must
+//! match the model's at that position ([`history::kv`]).
 
 use bytes::Bytes;
 use history::kv;
@@ -12,7 +12,7 @@ use crate::Micros;
 
 const NAME: &str = "linearizable history";
 
-/// Revisions that reads are judged back to: all of any run.
+/// How many past revisions are kept for checking reads. Large enough for any run.
 const WINDOW_REVISIONS: u32 = 1 << 24;
 
 pub(super) struct Linearizable {
@@ -89,13 +89,13 @@ impl Linearizable {
     }
 }
 
-/// What a failure says about the request.
+/// The meaning of an error for the request's outcome.
 enum Failure {
-    /// What the model would say, at the request's place in the order.
+    /// An error that the model must also return at the request's position in the order.
     Says(Error),
-    /// It did not and will not happen.
+    /// The request did not and will not take effect.
     Rejected,
-    /// It may have happened, or may happen later.
+    /// The request may have taken effect, or may do so later.
     Unknown,
 }
 

@@ -1,17 +1,18 @@
-//! What clients were told, judged against the applied log: one property a file.
+//! Checks client responses against the applied log, one property per file.
 //!
-//! The members tell what they apply ([`member::Trace::Entries`]); the world tells what its hosts ask
-//! and hear, in their own time. [`Linearizable`](linearizable::Linearizable) replays the log on the
-//! model of crate `history`, and the other properties are judged against that replay.
+//! Members report the entries they apply ([`member::Trace::Entries`]), and the world reports each
+//! host's requests and responses with their times. [`Linearizable`](linearizable::Linearizable)
+//! replays the log on the model in crate `history`. The other properties are checked against that
+//! replay.
 //!
-//! An entry must be some client's write, but for what members write themselves: expired leases, automatic
-//! compactions, and keys under the name of a lock or an election that somebody asked for.
+//! Every entry must come from a client's write, except those that members propose themselves: lease
+//! expiry, automatic compaction, and keys under the name of a requested lock or election.
 //!
-//! All of it stands behind [`Judge`], so that a world which is not judged carries none of the code. Only the
-//! simulation has it: to tell each entry in full costs a member puts. In the page clients are judged by the
-//! order of revisions.
+//! The checks are behind the [`Judge`] trait, so a build that does not use them links none of this
+//! code. Only the simulation enables them, because tracing every entry in full reduces put
+//! throughput. In the page, clients are checked by revision order.
 //!
-//! Left out: auth's own answers, and what a member tells of itself (Status, MemberList).
+//! Not checked: auth responses and a member's reports about itself (Status, MemberList).
 
 mod lease_rules;
 mod linearizable;
@@ -35,26 +36,26 @@ use proto::etcdserverpb::InternalRaftRequest;
 use crate::Micros;
 use linearizable::Linearizable;
 
-/// How much was judged.
+/// Counts of the items checked.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Judged {
     /// Entries of the applied log.
     pub entries: u64,
-    /// Answers to reads and writes.
+    /// Responses to reads and writes.
     pub answers: u64,
-    /// Answers that could not be judged, as they rest on what is not kept.
+    /// Responses that could not be checked because they depend on discarded history.
     pub not_judged: u64,
     /// Watches that were created.
     pub watches: u64,
-    /// Events that they were sent.
+    /// Events sent to those watches.
     pub watch_events: u64,
-    /// Deletions that a watch missed by etcd's own fault (issue 18089).
+    /// Delete events that a watch missed because of etcd issue 18089.
     pub tombstones_lost: u64,
-    /// Leases that came to an end by themselves.
+    /// Leases that expired.
     pub leases_expired: u64,
 }
 
-/// Something that was seen at the edge of the cluster, at its time. A call is (host, its number).
+/// An observation at the cluster's boundary. A call is identified by (host, call number).
 pub(crate) enum Seen<'a> {
     Asked {
         call: (u16, u64),
@@ -65,11 +66,11 @@ pub(crate) enum Seen<'a> {
         call: (u16, u64),
         result: &'a Result<Bytes, Status>,
     },
-    /// It came to nobody.
+    /// The call reached no member.
     Refused {
         call: (u16, u64),
     },
-    /// Nobody will hear of it again.
+    /// The call will never get a response.
     Lost {
         call: (u16, u64),
     },
@@ -85,41 +86,41 @@ pub(crate) enum Seen<'a> {
         call: (u16, u64),
         message: &'a Bytes,
     },
-    /// A member's own word.
+    /// A trace from a member.
     Told {
         member: u16,
         trace: &'a Trace,
     },
-    /// A member's process is gone.
+    /// A member's process ended.
     Ended {
         member: u16,
     },
     Finish,
 }
 
-/// Something that judges what clients see.
+/// A checker of client-visible behaviour.
 pub(crate) trait Judge {
     /// Names of its properties.
     fn names(&self) -> Vec<&'static str>;
-    /// Takes one more thing in; the broken properties, each with a sentence.
+    /// Processes one observation. Returns each violated property with a description.
     fn see(&mut self, now: Micros, seen: &Seen<'_>) -> Vec<(&'static str, String)>;
     fn judged(&self) -> Judged;
 }
 
-/// A call that is open.
+/// An open call.
 pub(crate) struct Call {
     pub(crate) op: u64,
     pub(crate) host: u16,
     pub(crate) method: String,
     pub(crate) bytes: Bytes,
-    /// The same in the words of the model; `None` for what the model does not know.
+    /// The request in the model's terms, or `None` if the model does not support it.
     pub(crate) request: Option<Request>,
 }
 
-/// What the properties beside linearizability are told.
+/// The events passed to every property other than linearizability.
 pub(crate) enum What<'a> {
     Asked(&'a Call),
-    /// Any answer, an error too.
+    /// A response or an error.
     Answered(&'a Call, &'a Result<Bytes, Status>),
     Opened {
         call: (u16, u64),
@@ -136,9 +137,9 @@ pub(crate) enum What<'a> {
     StreamEnded {
         call: (u16, u64),
     },
-    /// An entry that the store saw, for the first time by any member.
+    /// A request entry, when the first member applies it.
     Applied(&'a InternalRaftRequest),
-    /// The same of an entry that is no request: a new leader's first, or a membership change.
+    /// Likewise for an entry without a request: a new leader's first entry or a membership change.
     AppliedEmpty,
     Role {
         member: u16,
@@ -150,21 +151,21 @@ pub(crate) enum What<'a> {
     Finish,
 }
 
-/// One property beside linearizability.
+/// A property other than linearizability.
 pub(crate) trait Property {
     fn name(&self) -> &'static str;
-    /// `replay` is the model after everything that was applied so far.
+    /// `replay` is the model after all applied entries.
     fn see(&mut self, now: Micros, replay: &Replay, what: &What<'_>) -> Vec<String>;
     fn count(&self, judged: &mut Judged);
 }
 
-/// All properties of clients.
+/// All client-visible properties.
 pub(crate) struct Clients {
     linearizable: Linearizable,
     properties: Vec<Box<dyn Property>>,
     open: BTreeMap<(u16, u64), Call>,
     last_op: u64,
-    /// Index of the newest entry that anybody applied.
+    /// The highest index that any member has applied.
     applied: u64,
     entries: u64,
 }
@@ -194,7 +195,7 @@ impl Clients {
         }
     }
 
-    /// Entries that nobody had applied before.
+    /// Processes the entries that no member has applied before.
     fn entries(
         &mut self,
         now: Micros,

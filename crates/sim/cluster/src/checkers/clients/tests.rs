@@ -1,4 +1,4 @@
-//! Each property of clients catches what breaks it, and none cries at an honest run.
+//! Each client property detects its violation and reports nothing for a correct run.
 
 use proto::etcdserverpb::{
     CompactionRequest, LeaseGrantRequest, LeaseGrantResponse, LeaseRevokeRequest, PutRequest,
@@ -10,7 +10,7 @@ use proto::{error, method};
 
 use super::*;
 
-/// A judge with its own clock, and one host.
+/// The client checkers with a test clock and one host.
 struct Scene {
     clients: Clients,
     now: Micros,
@@ -62,7 +62,7 @@ impl Scene {
         self.see(&Seen::Told { member: 0, trace: &trace });
     }
 
-    /// A put as it should be: asked, applied, answered with its revision.
+    /// A correct put: requested, applied, and answered with its revision.
     fn put(&mut self, call: u64, value: &str, revision: i64) {
         let (key, value) = ("k".into(), value.to_owned().into());
         let put = PutRequest { key, value, ..PutRequest::default() };
@@ -116,13 +116,13 @@ impl Scene {
         self.answer(call, &LeaseGrantResponse { header, id, ttl, error: String::new() });
     }
 
-    /// The cluster ends a lease.
+    /// Applies a lease revocation.
     fn end_lease(&mut self, id: i64) {
         let lease_revoke = Some(LeaseRevokeRequest { id });
         self.apply(InternalRaftRequest { lease_revoke, ..InternalRaftRequest::default() });
     }
 
-    /// Names of the properties that were broken.
+    /// Names of the violated properties.
     fn broken(mut self) -> Vec<String> {
         self.see(&Seen::Finish);
         let names = self.found.iter().filter_map(|text| text.split(':').next());
@@ -133,7 +133,7 @@ impl Scene {
 }
 
 #[test]
-fn an_honest_run_is_clean() {
+fn a_correct_run_has_no_violations() {
     let mut scene = Scene::new();
     scene.watch(1, 0);
     scene.put(2, "one", 2);
@@ -158,7 +158,7 @@ fn a_stale_read_is_found() {
 }
 
 #[test]
-fn a_serializable_read_of_what_never_was_is_found() {
+fn a_serializable_read_of_an_unwritten_value_is_found() {
     let mut scene = Scene::new();
     scene.put(1, "one", 2);
     scene.get(2, true, 2, pair("never", 2, 2));
@@ -202,7 +202,7 @@ fn an_event_that_is_missing_or_comes_twice_is_found() {
 }
 
 #[test]
-fn a_watch_that_nobody_asked_for_is_found() {
+fn an_unrequested_watch_is_found() {
     let mut scene = Scene::new();
     scene.watch(9, 0);
     let created = WatchResponse { header: header(1), created: true, ..WatchResponse::default() };
@@ -211,7 +211,7 @@ fn a_watch_that_nobody_asked_for_is_found() {
 }
 
 #[test]
-fn a_deletion_lost_to_a_compaction_at_its_revision_is_etcds_own_fault() {
+fn a_delete_event_lost_at_the_compaction_revision_is_tolerated() {
     let mut scene = Scene::new();
     scene.put(1, "one", 2);
     let delete = proto::etcdserverpb::DeleteRangeRequest { key: "k".into(), ..Default::default() };
@@ -251,7 +251,7 @@ fn a_client_may_end_a_lease_at_any_time() {
 }
 
 #[test]
-fn an_entry_that_nobody_told_is_found() {
+fn a_gap_in_the_applied_entries_is_found() {
     let mut scene = Scene::new();
     scene.index = 1;
     scene.put(1, "one", 2);

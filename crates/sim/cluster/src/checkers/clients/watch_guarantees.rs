@@ -1,12 +1,11 @@
-//! The nine guarantees of watches (G3), each watch against the applied log
-//! ([`history::watch::Watcher`]); and that answers belong to a watch that was asked for (W1, W6).
+//! Checks every watch against the applied log for the nine watch guarantees
+//! ([`history::watch::Watcher`]), and that every response belongs to a requested watch.
 //!
-//! One broken promise is 3.4.23's and 3.5.1's own, and is counted instead of told: compaction drops a
-//! tombstone at exactly its revision (C2), and a watch that stands there misses that deletion (etcd's
-//! issue 18089, fixed in 3.4.34 and 3.5.16).
+//! One violation is a bug in 3.4.23 and 3.5.1, so it is counted and not reported: compaction drops
+//! a tombstone at exactly the compaction revision, and a watch at that revision misses the deletion
+//! (etcd issue 18089, fixed in 3.4.34 and 3.5.16).
 //!
-//! Left out: notifications of progress to a whole stream (W12), which 3.4 and 3.5.1 may send too
-//! early by their own fault.
+//! Not checked: stream-wide progress notifications, which 3.4 and 3.5.1 may send too early.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -26,24 +25,24 @@ use proto::{method, mvccpb};
 use super::{Judged, Property, What, wire};
 use crate::Micros;
 
-/// Id of what is told to a whole stream.
+/// The watch id of a response addressed to the whole stream.
 const WHOLE_STREAM: i64 = -1;
 
 const EXPECT: Expect = Expect { revision_unique: false, prev_kv_complete: true };
 
 #[derive(Default)]
 struct Stream {
-    /// Asked for and not answered yet, in order.
+    /// Create requests that await a response, in order.
     asked: VecDeque<WatchCreateRequest>,
     watches: BTreeMap<i64, Watcher>,
-    /// Ended by a compaction, and not canceled since.
+    /// Watches ended by a compaction that the client has not cancelled yet.
     compacted: BTreeSet<i64>,
 }
 
 #[derive(Default)]
 pub(super) struct WatchGuarantees {
     streams: BTreeMap<(u16, u64), Stream>,
-    /// Revisions that anybody asked to compact at.
+    /// Revisions of all requested compactions.
     compacted: BTreeSet<i64>,
     watches: u64,
     events: u64,
@@ -110,14 +109,14 @@ impl WatchGuarantees {
             return Vec::new();
         }
         if id == WHOLE_STREAM {
-            // Both profiles may answer before all watches of the stream are synced (W12).
+            // Both profiles may answer before all watches of the stream are synced.
             let newest = replay.state().revision();
             let early = revision > newest;
             let text = format!("is at revision {revision}, and {newest} is the newest applied");
             return early.then(|| name(&text)).into_iter().collect();
         }
         let Some(watcher) = stream.watches.get_mut(&id) else {
-            // A watch that a compaction ended is still the client's to cancel (W6).
+            // The client may still cancel a watch that a compaction ended.
             if response.canceled && response.events.is_empty() && stream.compacted.remove(&id) {
                 return Vec::new();
             }
@@ -147,7 +146,7 @@ impl WatchGuarantees {
     }
 }
 
-/// Whether what is missing is a deletion at a revision that was compacted.
+/// Whether the missing event is a deletion at a compaction revision.
 fn is_lost_tombstone(replay: &Replay, compacted: &BTreeSet<i64>, broken: &Violation) -> bool {
     let missing = matches!(broken.guarantee, Guarantee::Resumable | Guarantee::Reliable);
     missing
@@ -157,7 +156,7 @@ fn is_lost_tombstone(replay: &Replay, compacted: &BTreeSet<i64>, broken: &Violat
         })
 }
 
-/// What was asked for, in the words of the model. An empty key means the first there can be (W1).
+/// Converts a create request to the model's type. An empty key means the smallest key, `\0`.
 fn request(create: WatchCreateRequest) -> WatchRequest {
     let filters = |kind: FilterType| create.filters.contains(&(kind as i32));
     WatchRequest {

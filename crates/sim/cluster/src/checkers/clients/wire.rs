@@ -1,7 +1,7 @@
-//! From etcd's messages to the words of the model.
+//! Converts etcd's protobuf messages to the model's types.
 //!
-//! Only what the model knows is translated: a range that filters by revision is not, and is then not
-//! judged.
+//! Requests that the model does not support, such as a range with revision filters, are neither
+//! converted nor checked.
 
 use bytes::Bytes;
 use history::request::{
@@ -18,7 +18,7 @@ use proto::v3electionpb::{CampaignRequest, LeaderKey, ProclaimRequest, ResignReq
 use proto::v3lockpb::{LockRequest, UnlockRequest};
 use proto::{method, mvccpb};
 
-/// What a call asks; `None` for what the model does not know.
+/// The model's request for a call, or `None` if the model does not support it.
 pub(super) fn request(method: &str, bytes: &Bytes) -> Option<Request> {
     let bytes = bytes.clone();
     match method {
@@ -42,7 +42,8 @@ pub(super) fn request(method: &str, bytes: &Bytes) -> Option<Request> {
     }
 }
 
-/// Where a member writes by itself to serve a call; `None` for calls that say all that they write.
+/// The key prefix that a member writes under to serve a lock or election call. `None` for other
+/// calls.
 pub(super) fn served_prefix(method: &str, bytes: &Bytes) -> Option<Bytes> {
     let bytes = bytes.clone();
     let below = |name: Bytes| Some([&name[..], b"/"].concat().into());
@@ -57,7 +58,7 @@ pub(super) fn served_prefix(method: &str, bytes: &Bytes) -> Option<Bytes> {
     }
 }
 
-/// What an entry of the log does to the keys; `None` for nothing.
+/// The effect of a log entry on the key space, or `None` if it has none.
 pub(super) fn entry(request: &InternalRaftRequest) -> Option<Request> {
     if let Some(request) = &request.put {
         Some(Request::Kv(put(request.clone())))
@@ -75,7 +76,7 @@ pub(super) fn entry(request: &InternalRaftRequest) -> Option<Request> {
     }
 }
 
-/// What the answer to a request says.
+/// Decodes the response to `request`.
 pub(super) fn response(request: &Request, bytes: &Bytes) -> Option<Response> {
     let bytes = bytes.clone();
     let (header, answer) = match request {
@@ -223,7 +224,7 @@ fn txn_done(response: pb::TxnResponse) -> Answer {
     Answer::Txn { succeeded: response.succeeded, answers: answers.collect() }
 }
 
-/// A pair, with all that it tells.
+/// Converts a key-value pair with all its metadata.
 pub(super) fn pair(kv: mvccpb::KeyValue) -> KeyValue {
     KeyValue {
         key: kv.key,

@@ -1,11 +1,11 @@
-//! What is read at the end of a run: the keys that etcd has, and the objects as `kubectl` lists them.
+//! The checks at the end of a run, on etcd's keys and on the objects that `kubectl` lists.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Lists every key with the revision of its last write; follows `etcdctl`.
+/// `etcdctl` arguments that list every key with its mod revision.
 pub(super) const KEYS: &str =
     "get /registry/ --prefix --keys-only -w fields | grep -e '^\"Key\"' -e '^\"ModRevision\"'";
-/// What is written for ever.
+/// Key prefixes that are written continuously.
 const RESTLESS: [&str; 4] = [
     "/registry/leases/",
     "/registry/events/",
@@ -29,7 +29,7 @@ impl Registry {
         Registry(keys.filter(|(key, _)| !RESTLESS.iter().any(|it| key.starts_with(it))).collect())
     }
 
-    /// Some keys that are not as they were.
+    /// Lists up to five keys that have changed.
     pub(super) fn difference(&self, before: &Registry) -> String {
         let all: BTreeSet<&String> = self.0.keys().chain(before.0.keys()).collect();
         let changed = all.into_iter().filter(|key| self.0.get(*key) != before.0.get(*key));
@@ -45,10 +45,10 @@ pub(super) struct Object {
     pub(super) namespace: String,
     pub(super) name: String,
     pub(super) uid: String,
-    /// Uid of what it belongs to.
+    /// The uid of its owner.
     pub(super) owner: String,
     pub(super) phase: String,
-    /// What people have changed last.
+    /// The field that the simulated users change.
     pub(super) value: String,
     pub(super) is_ending: bool,
 }
@@ -64,7 +64,7 @@ const COLUMNS: [&str; 8] = [
     ".metadata.deletionTimestamp",
 ];
 
-/// Where an object of a kind has its value.
+/// The JSONPath of that field for a resource.
 pub(super) fn value_of(resource: &str) -> &'static str {
     match resource {
         "configmap" => ".data.value",
@@ -73,7 +73,8 @@ pub(super) fn value_of(resource: &str) -> &'static str {
     }
 }
 
-/// Lists all that people make, what controllers make of it, and whom pods of the system belong to.
+/// The command that lists the users' objects, the objects that controllers derive from them, and
+/// the owners of system pods.
 pub(super) fn question() -> String {
     let resources = [
         "namespace",
@@ -120,7 +121,7 @@ pub(super) fn objects(text: &str) -> Vec<Object> {
     text.lines().map(object).collect()
 }
 
-/// What controllers have left undone, or done too much.
+/// Differences between the desired state and the state that the controllers produced.
 pub(super) fn undone(objects: &[Object]) -> Vec<String> {
     let mut found = Vec::new();
     let uids: BTreeSet<&str> = objects.iter().map(|object| &*object.uid).collect();

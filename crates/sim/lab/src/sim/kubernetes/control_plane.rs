@@ -1,8 +1,8 @@
-//! The control plane of a run: how it begins, where people find it, and what happens to it.
+//! The control plane of a run: its setup, its endpoints and its faults.
 
 use crate::Micros;
 
-/// A line that somebody types at a machine's console.
+/// A line to enter at a machine's console.
 #[derive(Clone, Debug)]
 pub(super) struct Typed {
     /// Since the faults began.
@@ -12,19 +12,19 @@ pub(super) struct Typed {
 }
 
 pub(super) struct ControlPlane {
-    /// Makes all of it, and waits until it is ready.
+    /// The script that sets it up and waits until it is ready.
     pub(super) opening: String,
-    /// Is typed once when no fault comes any more.
+    /// The repair script, run once after the last fault.
     pub(super) mend: String,
-    /// Starts what does not run and would not start by itself.
+    /// The script that starts stopped programs that would not restart automatically.
     pub(super) all: String,
-    /// Machines where people work; the run itself asks at the first.
+    /// The machines that users work on. The run's own checks use the first.
     pub(super) machines: Vec<String>,
     /// How `kubectl` is called: each of these reaches a server.
     pub(super) kubectl: Vec<String>,
     /// The same for etcd.
     pub(super) etcdctl: String,
-    /// What goes wrong, and its cures.
+    /// The scheduled faults and repairs.
     pub(super) planned: Vec<Typed>,
     pub(super) faults: u32,
 }
@@ -36,7 +36,7 @@ impl Typed {
 }
 
 impl ControlPlane {
-    /// What is to be typed by now, in its order.
+    /// Takes the lines that are due, in time order.
     pub(super) fn due(&mut self, since_us: Micros) -> Vec<Typed> {
         let is_due = |typed: &mut Typed| typed.time_us <= since_us;
         let mut due: Vec<Typed> = self.planned.extract_if(.., is_due).collect();
@@ -44,7 +44,7 @@ impl ControlPlane {
         due
     }
 
-    /// A console of its own for each number.
+    /// A separate console for each number.
     pub(super) fn console(&self, number: u64) -> String {
         let machine = &self.machines[number as usize % self.machines.len()];
         format!("{machine}:{number}")

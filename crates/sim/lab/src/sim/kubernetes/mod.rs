@@ -1,13 +1,13 @@
-//! A run over Kubernetes: people create, change and delete objects with `kubectl`, alone or several at once, while
-//! members and programs die and come back.
+//! A simulated Kubernetes run: users create, change and delete objects with `kubectl`, alone or
+//! concurrently, while members and programs crash and restart.
 //!
-//! The cluster is one that kubeadm has made, as a scene begins it (`nodes`), or two API servers, a controller manager or
-//! two, a scheduler and kubelets beside three members that are a simulation's own (`programs`): there everything that
-//! can befall a member is drawn.
+//! The cluster is either a kubeadm cluster from a scene (`nodes`), or two API servers, one or two
+//! controller managers, a scheduler and kubelets on three simulated members (`programs`). The
+//! latter gets the full range of member faults.
 //!
-//! In the end all is healed. Then every object that was acknowledged must be there as it was acknowledged last, what
-//! belonged to deleted ones must be gone, deployments must have their pods, and nobody may write anything any more but
-//! leases and events.
+//! At the end all faults are repaired. Every object must then have its last acknowledged value,
+//! dependents of deleted objects must be gone, deployments must have their pods, and only leases
+//! and events may still be written.
 
 mod checks;
 mod control_plane;
@@ -33,13 +33,13 @@ use nodes::Nodes;
 use notes::Editors;
 use people::People;
 
-/// How long people need to read what a command has said.
+/// Interval at which the users check their commands' results.
 const BLINK_US: Micros = 20_000;
-/// A line that takes longer will not end.
+/// Timeout for one line.
 const LINE_US: Micros = 120_000_000;
-/// Nothing but leases and events is written for so long: the cluster is at rest.
+/// The cluster is quiescent once only leases and events have been written for this long.
 const REST_US: Micros = 20_000_000;
-/// So long after everything was healed it must be.
+/// It must become quiescent within this time after the last repair.
 const REST_WITHIN_US: Micros = 240_000_000;
 
 /// Runs one seed.
@@ -48,7 +48,7 @@ pub(crate) fn simulate(options: SimOptions) -> SimReport {
     swarm.session.members = 3;
     swarm.session.profile = "3.7".into();
     swarm.session.kubernetes = true;
-    // Members stay who they are, and their store is the API server's alone.
+    // Membership is fixed, and only the API server writes to the store.
     swarm.mix.operator = Task::Ask;
     (swarm.mix.auth, swarm.mix.quota, swarm.flags.enable_v2) = (false, false, false);
     swarm.flags.quota_backend_bytes = 0;
@@ -112,7 +112,7 @@ impl Cluster {
         }
     }
 
-    /// Types a line at the first console, which must go well.
+    /// Runs a line at the first console. It must succeed.
     fn enter(&mut self, line: &str) -> Result<String, String> {
         let console = &self.plane.machines[0];
         let exec = self.driver.run.lab_mut().exec(console, line)?;
@@ -129,13 +129,13 @@ impl Cluster {
         Err(format!("'{line}' does not end"))
     }
 
-    /// The whole run; what is wrong at its end.
+    /// Executes the whole run and returns its failures.
     fn live(&mut self, duration_us: Micros, planned: Vec<Fault>) -> Vec<String> {
         let begun = self.enter(&self.plane.opening.clone());
         if let Err(why) = begun.and_then(|_| self.enter(&Editors::opening())) {
             return vec![format!("liveness: the cluster does not begin: {why}")];
         }
-        // Faults are drawn for a run that begins at 0.
+        // The fault schedule starts at time 0.
         let begin_us = self.now();
         let later = planned.into_iter().map(|(time, action)| (begin_us + time, action)).collect();
         self.driver.site.take_faults(&mut self.driver.run, later);
@@ -175,7 +175,7 @@ impl Cluster {
         failures
     }
 
-    /// Lets people do what they do for a moment.
+    /// Runs the simulated users for one interval.
     fn work(&mut self) {
         let lab = self.driver.run.lab_mut();
         self.people.act(lab, &self.plane);
@@ -186,7 +186,8 @@ impl Cluster {
         self.editors.hear(&mut self.ended);
     }
 
-    /// Waits until all is right and at rest; what is still wrong when the time is over.
+    /// Waits until the cluster is correct and quiescent. Returns the failures that remain at the
+    /// deadline.
     fn settle(&mut self, until: Micros) -> Vec<String> {
         loop {
             if let Err(why) = self.come_to_rest(until) {
@@ -196,14 +197,14 @@ impl Cluster {
                 Ok(text) => self.people.judge(&checks::objects(&text)),
                 Err(why) => vec![format!("liveness: {why}")],
             };
-            // A controller that looks at one thing after the other may not have written for long.
+            // A controller that works through a queue may go a long time without writing.
             if failures.is_empty() || self.now() >= until {
                 return failures;
             }
         }
     }
 
-    /// Waits until nobody writes any more.
+    /// Waits until writes have stopped.
     fn come_to_rest(&mut self, until: Micros) -> Result<(), String> {
         let mut last = (self.now(), Registry::default());
         let mut written = String::new();

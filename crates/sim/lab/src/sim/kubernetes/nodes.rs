@@ -1,6 +1,6 @@
-//! A cluster that kubeadm has made, as a scene begins it: etcd and the API server are pods, and every node is a machine.
+//! A kubeadm cluster from a scene: etcd and the API server are pods, and every node is a machine.
 //!
-//! Programs are killed and cables cut; nobody starts anything again, for that is what kubelets and systemd are there for.
+//! Programs are killed and nodes are partitioned. Restarts are left to the kubelets and systemd.
 
 use frame::{Action, Scene};
 
@@ -13,13 +13,13 @@ use crate::{InProcess, Lab};
 
 const CERTIFICATES: &str = "--cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/server.crt \
                             --key=/etc/kubernetes/pki/etcd/server.key";
-/// What runs on each node.
+/// The programs on every node.
 const OF_NODES: [&str; 2] = ["kubelet", "containerd"];
-/// And on those that have an etcd.
+/// The additional programs on nodes that have etcd.
 const OF_CONTROL_PLANES: [&str; 4] =
     ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"];
 
-/// Draws which program is killed when, and whose cable is cut for how long.
+/// Generates the schedule of kills and partitions.
 pub(super) fn draw(options: SimOptions, scene: &Scene) -> ControlPlane {
     let mut dice = Dice::of_faults(options.seed, 8);
     let all = &scene.options.machines;
@@ -53,7 +53,7 @@ pub(super) fn draw(options: SimOptions, scene: &Scene) -> ControlPlane {
         faults += 1;
         time_us += 500_000 + dice.below(calm_us);
     }
-    // What has failed often waits for minutes, unless its kubelet forgets it.
+    // A container that failed often backs off for minutes, unless its kubelet is restarted.
     let restart = |node: &String| format!("ssh {node} systemctl restart kubelet");
     ControlPlane {
         opening: scene.opening().unwrap_or_default(),
@@ -67,7 +67,7 @@ pub(super) fn draw(options: SimOptions, scene: &Scene) -> ControlPlane {
     }
 }
 
-/// Machines look after their members themselves.
+/// The machines supervise their own members.
 pub(super) struct Nodes;
 
 impl Site for Nodes {

@@ -1,5 +1,6 @@
-//! Objects that several people change at once: each reads one, adds a word to it, and writes it back with the revision
-//! that he has read. Whoever was late is told so, and what was acknowledged must be there in the end.
+//! Concurrent updates of shared objects. Each editor reads an object, appends a word and writes it
+//! back with the resource version that it read. A stale write must get a conflict, and every
+//! acknowledged word must be present at the end.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,10 +12,10 @@ use crate::{Lab, Micros};
 
 const EDITORS: u64 = 3;
 const NOTES: usize = 2;
-/// Editors meet so often at most.
+/// Maximum pause between rounds of edits.
 const PAUSE_US: Micros = 2_000_000;
 
-/// A word on its way into a note.
+/// A pending update.
 #[derive(Clone, Debug)]
 struct Asked {
     exec: u64,
@@ -47,7 +48,7 @@ pub(super) struct Editors {
 
 impl Editors {
     pub(super) fn new(seed: u64, plane: &ControlPlane) -> Editors {
-        // Behind the consoles of those who work alone.
+        // Numbered after the consoles of the users who work alone.
         let editor = |number| Editor { console: plane.console(10 + number), asked: None };
         Editors {
             dice: Dice::of_client(seed, 2_000),
@@ -59,7 +60,7 @@ impl Editors {
         }
     }
 
-    /// Makes the notes, which are empty; an answer may be lost.
+    /// The script that creates the empty notes. It retries because a response may be lost.
     pub(super) fn opening() -> String {
         let line = |note| {
             format!(
@@ -68,7 +69,7 @@ impl Editors {
             )
         };
         let lines: Vec<String> = (0..NOTES).map(line).collect();
-        // The last word of a loop may be that of a lost answer.
+        // A loop may exit with the status of a create whose response was lost.
         format!("{}\ntrue", lines.join("\n"))
     }
 
@@ -84,7 +85,7 @@ impl Editors {
         self.all.iter().any(|editor| editor.asked.is_some())
     }
 
-    /// Now and then all who are free change the same note at the same moment.
+    /// At random intervals, all idle editors update the same note at once.
     pub(super) fn act(&mut self, lab: &mut Lab, plane: &ControlPlane, may_begin: bool) {
         let now = lab.now();
         for editor in &mut self.all {
@@ -116,14 +117,14 @@ impl Editors {
         }
     }
 
-    /// Reads what has ended.
+    /// Processes the finished commands.
     pub(super) fn hear(&mut self, ended: &mut BTreeMap<u64, (i32, String)>) {
         for editor in &mut self.all {
             let Some(asked) = editor.asked.clone() else { continue };
             let Some((code, output)) = ended.remove(&asked.exec) else { continue };
             editor.asked = None;
             let note = &mut self.notes[asked.note];
-            // Who has read nothing replaces nothing, which is no error either.
+            // If the read failed, nothing is replaced, but the status is still 0.
             if code == 0 && output.ends_with(" replaced\n") {
                 self.count.done += 1;
                 note.kept.insert(asked.word);
@@ -136,7 +137,7 @@ impl Editors {
         }
     }
 
-    /// Compares what the notes hold with what was acknowledged.
+    /// Compares the notes with the acknowledged updates.
     pub(super) fn judge(&self, text: &str) -> Vec<String> {
         let mut failures = Vec::new();
         for editor in self.all.iter().filter(|editor| editor.asked.is_some()) {
@@ -176,7 +177,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_lost_update_is_told_and_an_unknown_one_may_be_there() {
+    fn a_lost_update_is_reported_and_an_unknown_one_is_allowed() {
         let plane = programs::draw(SimOptions::new(1, 0));
         let mut editors = Editors::new(1, &plane);
         editors.notes[0] = Note { kept: [1, 2].into(), refused: [3].into() };

@@ -1,7 +1,8 @@
-//! People at consoles of their own, who make and change objects with `kubectl` and remember what was acknowledged.
+//! Simulated users, each at a separate console, who create and change objects with `kubectl` and
+//! track the acknowledged values.
 //!
-//! Nobody touches what another of them has made, and no name is used twice. So what an object may be is a small set: one value
-//! after an answer, and more while nobody knows whether a request without one was carried out, or will be.
+//! No user touches another's objects and no name is reused. Each object therefore has a small set
+//! of possible values: one after a response, and more while a request's outcome is unknown.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,23 +12,23 @@ use super::control_plane::ControlPlane;
 use crate::clients::OpCount;
 use crate::{Lab, Micros};
 
-/// Who has waited for so long gives up.
+/// Timeout for a command.
 pub(super) const PATIENCE_US: Micros = 70_000_000;
 const REPLICAS_MAX: u64 = 4;
-/// Objects that one of them has at a time.
+/// Maximum objects per user.
 const OBJECTS_MAX: usize = 8;
 
-/// An object that somebody has asked for.
+/// An object that a user has tried to create.
 #[derive(Clone, Debug)]
 struct Wanted {
     resource: &'static str,
     namespace: String,
     name: String,
-    /// What it may be; None: it is not there.
+    /// Its possible values. `None` means that it does not exist.
     may_be: BTreeSet<Option<u64>>,
-    /// What the first request asked for, if its answer never came: it may still be on its way.
+    /// The value of a create that got no response and may still take effect.
     on_its_way: Option<u64>,
-    /// Its namespace or itself is to be deleted, and that is repeated until it is done.
+    /// It or its namespace is being deleted. The delete is retried until it succeeds.
     is_over: bool,
 }
 
@@ -36,7 +37,7 @@ enum Verb {
     Create(u64),
     Read,
     Change(u64),
-    /// New pods in the place of the old ones.
+    /// A rollout restart.
     Restart(u64),
     Delete,
 }
@@ -70,7 +71,7 @@ struct Person {
     next_us: Micros,
     objects: Vec<Wanted>,
     asked: Option<Asked>,
-    /// For names and values, none of which comes twice.
+    /// A counter for unique names and values.
     number: u64,
 }
 
@@ -133,7 +134,7 @@ impl Wanted {
         format!("{} {}/{}", self.resource, self.namespace, self.name)
     }
 
-    /// An answer has come; the error says why it cannot be.
+    /// Processes a response. The error explains why it is impossible.
     fn answered(&mut self, verb: Verb, output: &str) -> Result<(), String> {
         match verb {
             Verb::Create(value) => self.may_be = BTreeSet::from([Some(value)]),
@@ -150,14 +151,15 @@ impl Wanted {
             }
             Verb::Restart(_) => {}
             Verb::Change(value) => {
-                // Where it was so already nothing was written, and what is on its way may still come.
+                // If the value was unchanged, nothing was written and a pending request may still
+                // apply.
                 if !self.may_be.remove(&Some(value)) {
                     self.may_be.clear();
                 }
                 self.may_be.insert(Some(value));
             }
             Verb::Delete => {
-                // What was to make it may come after its end.
+                // A pending create may still arrive after the delete.
                 self.may_be = [None, self.on_its_way].into_iter().collect();
                 self.is_over = true;
             }
@@ -165,7 +167,7 @@ impl Wanted {
         Ok(())
     }
 
-    /// No answer has come, or one that says nothing of the object.
+    /// Processes a request whose outcome is unknown.
     fn unanswered(&mut self, verb: Verb) {
         match verb {
             Verb::Create(value) => {
@@ -202,7 +204,7 @@ impl Person {
         self.number
     }
 
-    /// A namespace of one's own that is there for certain, or the one that always is.
+    /// One of the user's namespaces that certainly exists, or `default`.
     fn namespace(&mut self) -> String {
         let certain =
             |it: &&Wanted| it.resource == "namespace" && !it.is_over && !it.may_be.contains(&None);
@@ -222,7 +224,7 @@ impl Person {
         }
     }
 
-    /// What comes next, and to which object.
+    /// Chooses the next object and operation.
     fn choose(&mut self) -> (usize, Verb) {
         let alive: Vec<usize> =
             (0..self.objects.len()).filter(|at| !self.objects[*at].is_over).collect();
@@ -255,7 +257,7 @@ impl Person {
         (at, verb)
     }
 
-    /// A deletion that nobody has acknowledged.
+    /// An object whose deletion has not been acknowledged.
     fn unfinished(&self) -> Option<usize> {
         self.objects
             .iter()
@@ -275,7 +277,7 @@ impl People {
         }
     }
 
-    /// From here on they only end what they have begun.
+    /// From now on the users only finish their pending work.
     pub(super) fn finish(&mut self) {
         self.is_finishing = true;
     }
@@ -288,7 +290,7 @@ impl People {
         self.all.iter().any(|person| person.asked.is_some() || person.unfinished().is_some())
     }
 
-    /// Whoever is free types the next command.
+    /// Each idle user enters the next command.
     pub(super) fn act(&mut self, lab: &mut Lab, plane: &ControlPlane) {
         let now = lab.now();
         for person in &mut self.all {
@@ -319,7 +321,7 @@ impl People {
         }
     }
 
-    /// Reads what has ended.
+    /// Processes the finished commands.
     pub(super) fn hear(&mut self, now: Micros, ended: &mut BTreeMap<u64, (i32, String)>) {
         for person in &mut self.all {
             let Some(asked) = person.asked.clone() else { continue };
@@ -353,7 +355,7 @@ impl People {
                 let text = format!("objects: {}: {why} ({:?} at {now})", wanted.told(), asked.verb);
                 self.failures.push(text);
             }
-            // With a namespace goes all that is in it.
+            // Deleting a namespace deletes its objects.
             if asked.verb == Verb::Delete && wanted.resource == "namespace" {
                 let name = wanted.name.clone();
                 for inside in person.objects.iter_mut().filter(|it| it.namespace == name) {
@@ -372,7 +374,7 @@ impl People {
         failures
     }
 
-    /// Compares what there is with what was acknowledged.
+    /// Compares the existing objects with the acknowledged values.
     pub(super) fn judge(&self, objects: &[Object]) -> Vec<String> {
         let mut failures = Vec::new();
         for wanted in self.all.iter().flat_map(|person| &person.objects) {

@@ -1,4 +1,4 @@
-//! A control plane and nodes whose programs somebody starts by hand, all on one machine.
+//! A control plane and nodes whose programs are started manually, all on one machine.
 
 use super::super::SimOptions;
 use super::super::dice::Dice;
@@ -11,7 +11,7 @@ const PORTS: [u16; 2] = [6443, 6444];
 /// The one machine.
 const CLIENT: &str = "client";
 
-/// A program by the name of the file that keeps its number.
+/// A program, named after its pid file.
 struct Program {
     name: String,
     line: String,
@@ -35,13 +35,13 @@ impl Program {
     }
 }
 
-/// Who has ended by itself begins again too, as a static pod does.
+/// Also restarts programs that exited on their own, as the kubelet does for static pods.
 fn start_all(all: &[Program]) -> String {
     let lines: Vec<String> = all.iter().map(Program::start).collect();
     lines.join("\n")
 }
 
-/// Draws how many programs there are, and when each is killed.
+/// Generates the set of programs and the times at which they are killed.
 pub(super) fn draw(options: SimOptions) -> ControlPlane {
     let mut dice = Dice::of_faults(options.seed, 7);
     let mut all: Vec<Program> = PORTS
@@ -51,7 +51,7 @@ pub(super) fn draw(options: SimOptions) -> ControlPlane {
             Program::new(&format!("api-{port}"), line)
         })
         .collect();
-    // Two of them want one lease.
+    // With two managers, they compete for the leader election lease.
     let managers = dice.within(1, 2);
     for number in 0..managers {
         let (elects, port) = (managers > 1, 10_257 + number * 1_000);
@@ -107,6 +107,6 @@ containerd > /dev/null 2>&1 & disown",
     let ready =
         "until [ $(kubectl get nodes -o name 2> /dev/null | wc -l) = 2 ]; do sleep 0.1; done
 kubectl wait --for=condition=Ready nodes --all > /dev/null";
-    // The others find what the first has written.
+    // The other programs find the objects that the first has written.
     format!("{config}\n{}\n{ready}", start_all(all))
 }

@@ -1,4 +1,4 @@
-//! How long ago something was, as people read it (`apimachinery/pkg/util/duration`).
+//! Human-readable ages, after `apimachinery/pkg/util/duration`.
 
 use proto::date::{DAY_S, days};
 
@@ -24,7 +24,8 @@ pub fn human(seconds: i64) -> String {
     }
 }
 
-/// Seconds since 1970 of `2026-11-21T01:23:18Z`, whose fractions are passed over; None for anything else.
+/// Parses a time such as `2026-11-21T01:23:18Z` to Unix seconds, ignoring fractions. `None` for any
+/// other format.
 pub fn parse_time(text: &str) -> Option<i64> {
     let (date, time) = text.strip_suffix('Z')?.split_once('T')?;
     let time = time.split('.').next()?;

@@ -1,19 +1,19 @@
-//! Schedules as cron has them, with the texts of `robfig/cron`, by which Kubernetes reads them. All in UTC.
+//! Cron schedules, with the error messages of `robfig/cron`, the parser Kubernetes uses. UTC only.
 
 use std::ops::RangeInclusive;
 
 const MINUTE_S: i64 = 60;
 const DAY_S: i64 = 86_400;
-/// Nothing happens on the 30th of February: who looks for it gives up after so many days.
+/// How many days ahead to search, since a schedule such as 30 February never fires.
 const LOOKS_DAYS: i64 = 5 * 366;
 const MONTHS: [&str; 12] =
     ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
 const DAYS: [&str; 7] = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"];
 
-/// When something is to happen again and again.
+/// A recurring schedule.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Schedule {
-    /// After each other, in seconds.
+    /// A fixed interval in seconds.
     Every(i64),
     At(Box<Fields>),
 }
@@ -27,11 +27,11 @@ pub struct Fields {
     weekdays: Field,
 }
 
-/// Which numbers are meant, a bit for each.
+/// The values a field matches, one bit each.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct Field {
     bits: u64,
-    /// It leaves the choice to others: `*`.
+    /// The field is a wildcard: `*`.
     is_open: bool,
 }
 
@@ -74,7 +74,7 @@ impl Field {
             Some(steps) if steps.contains('/') => return Err(format!("too many slashes: {text}")),
             Some(steps) => {
                 let step = number(steps)?;
-                // From there on to the end.
+                // `N/step` means from N to the maximum.
                 if high.is_none() {
                     last = *all.end();
                 }
@@ -119,10 +119,10 @@ fn number(text: &str) -> Result<u64, String> {
 }
 
 impl Schedule {
-    /// Five fields, or a word such as `@hourly`.
+    /// Parses five fields, or a descriptor such as `@hourly`.
     ///
     /// # Errors
-    /// What is wrong with it, as the API server says it.
+    /// The message the API server reports for an invalid schedule.
     pub fn parse(text: &str) -> Result<Schedule, String> {
         let text = text.trim();
         let fields = match text {
@@ -162,7 +162,7 @@ impl Schedule {
         Ok(Schedule::Every((length_ns / 1_000_000_000).max(1)))
     }
 
-    /// The first moment after that one; both in seconds of Unix time.
+    /// The first scheduled time after `after_s`, in Unix seconds.
     pub fn next(&self, after_s: i64) -> Option<i64> {
         let fields = match self {
             Schedule::Every(length_s) => return Some(after_s + length_s),
@@ -220,7 +220,7 @@ mod tests {
             ("*/15 * * * *", "2026-12-24T15:01:30Z", "2026-12-24T15:15:00Z"),
             ("0 9-17/4 * * mon-fri", "2026-12-25T17:00:00Z", "2026-12-28T09:00:00Z"),
             ("30 6 29 feb *", "2026-01-01T00:00:00Z", "2028-02-29T06:30:00Z"),
-            // Either of both days.
+            // Either the day of the month or the weekday may match.
             ("0 0 13 * 5", "2026-12-24T00:00:00Z", "2026-12-25T00:00:00Z"),
             ("0 0 13 * 5", "2026-12-11T00:00:00Z", "2026-12-13T00:00:00Z"),
             ("@yearly", "2026-12-24T00:00:00Z", "2027-01-01T00:00:00Z"),

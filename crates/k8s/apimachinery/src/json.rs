@@ -19,8 +19,8 @@ pub fn indented(value: &Value) -> String {
     text
 }
 
-/// The fields of an object by name. `serde_json` keeps them so, unless another crate of the same build asks it to
-/// keep the order in which they came.
+/// The fields of an object, sorted by name. `serde_json` keeps insertion order instead if any crate
+/// in the build enables `preserve_order`.
 pub fn sorted(fields: &Map<String, Value>) -> Vec<(&String, &Value)> {
     let mut sorted: Vec<(&String, &Value)> = fields.iter().collect();
     sorted.sort_unstable_by_key(|(name, _)| *name);

@@ -1,9 +1,9 @@
-//! Kubernetes' objects, as `k8s.io/apimachinery` and `k8s.io/api` have them: what programs that know no etcd and
-//! no console agree on.
+//! Kubernetes objects, after `k8s.io/apimachinery` and `k8s.io/api`. Shared by the Kubernetes
+//! programs, and independent of etcd and the console.
 //!
-//! An object is a JSON tree ([`Value`]), whose keys are sorted. Its type is a row of one table ([`kinds`]), which
-//! turns it into the bytes that etcd keeps and back ([`protobuf`]), and serves patches. Left out: typed structs,
-//! conversions between versions.
+//! An object is a JSON tree ([`Value`]) with sorted keys. Its type is described in one table
+//! ([`kinds`]), which drives the storage encoding ([`protobuf`]) and patching. Left out: typed
+//! structs, conversions between versions.
 
 pub mod age;
 pub mod cron;

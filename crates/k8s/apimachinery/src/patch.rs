@@ -22,7 +22,7 @@ pub fn merge(target: &mut Value, patch: &Value) {
     }
 }
 
-/// Fields that are null are gone, in lists too; null elements stay.
+/// Removes null fields, including those of objects in lists. Null list elements stay.
 fn without_nulls(value: &Value) -> Value {
     match value {
         Value::Object(fields) => {
@@ -34,7 +34,7 @@ fn without_nulls(value: &Value) -> Value {
     }
 }
 
-/// The merge patch that makes the modified object of the original one.
+/// The merge patch that turns `original` into `modified`.
 pub fn diff(original: &Value, modified: &Value) -> Value {
     let empty = Map::new();
     let fields = |value| Value::as_object(value).unwrap_or(&empty);
@@ -58,15 +58,15 @@ fn field_diff(original: &Map<String, Value>, modified: &Map<String, Value>) -> M
     patch
 }
 
-/// What `kubectl apply` sends for a custom resource: what changed from the live object to the new
-/// configuration, and the deletion of what only the last configuration had.
+/// The patch `kubectl apply` sends for a custom resource: the changes from the live object to the
+/// new configuration, plus deletions of fields that only the last applied configuration had.
 pub fn three_way(original: &Value, modified: &Value, current: &Value) -> Value {
     let mut deletions = filtered(&diff(original, modified), true);
     merge(&mut deletions, &filtered(&diff(current, modified), false));
     deletions
 }
 
-/// The nulls of a patch, or all but them.
+/// Keeps only the nulls of a patch, or everything except them.
 fn filtered(patch: &Value, nulls: bool) -> Value {
     let Value::Object(fields) = patch else { return Value::Object(Map::new()) };
     let mut kept = Map::new();
@@ -90,7 +90,7 @@ fn filtered(patch: &Value, nulls: bool) -> Value {
 const MISSING: &str = "missing value";
 const BAD_INDEX: &str = "invalid index referenced";
 
-/// Applies a JSON patch, all of it or nothing.
+/// Applies a JSON patch atomically.
 pub fn json(target: &mut Value, operations: &Value) -> Result<(), String> {
     let mut changed = target.clone();
     let Value::Array(operations) = operations else {
@@ -161,7 +161,7 @@ fn operate(target: &mut Value, operation: &Value) -> Result<(), String> {
                     items[place] = value.clone();
                     Ok(())
                 }
-                // A field need not be there.
+                // The field need not exist.
                 (Ok(_), fields) => add(fields, &key, value),
             }
         }
@@ -208,7 +208,7 @@ fn operate(target: &mut Value, operation: &Value) -> Result<(), String> {
 /// The object or list that holds the last step of a path, and that step.
 fn parent<'v>(target: &'v mut Value, path: &str) -> Option<(&'v mut Value, String)> {
     let step = |step: &str| step.replace("~1", "/").replace("~0", "~");
-    // What is before the first slash does not count.
+    // Text before the first slash is ignored.
     let (_, path) = path.split_once('/')?;
     let (steps, last) = path.rsplit_once('/').unwrap_or(("", path));
     let mut at = target;
@@ -260,7 +260,7 @@ fn remove(parent: &mut Value, key: &str) -> Result<Value, String> {
     }
 }
 
-/// The place in a list of that length. Negative ones count from its end.
+/// Parses an index into a list of this length. Negative indexes count from the end.
 fn index(key: &str, length: usize) -> Result<usize, String> {
     let digits = key.strip_prefix(['-', '+']).unwrap_or(key);
     let is_number = !digits.is_empty() && digits.bytes().all(|digit| digit.is_ascii_digit());
@@ -286,9 +286,9 @@ mod tests {
     use proptest::prelude::*;
     use serde_json::json;
 
-    /// Documents, patches, and what the library makes of them.
+    /// The fixture holds documents, patches and the Go library's results.
     #[test]
-    fn patches_do_what_the_library_does() {
+    fn patch_results_match_the_go_library() {
         for line in include_str!("../tests/data/patches.jsonl").lines() {
             let row: Value = serde_json::from_str(line).unwrap();
             let mut target = row["doc"].clone();

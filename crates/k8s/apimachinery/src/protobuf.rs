@@ -1,11 +1,11 @@
-//! What etcd keeps: `k8s\0` and protobuf for the built-in kinds, one line of JSON for `APIService`s, definitions
-//! of resources, and custom resources.
+//! The storage encoding: `k8s\0` and protobuf for built-in kinds, one line of JSON for
+//! `APIService`s, CRDs and custom resources.
 //!
-//! It mirrors `runtime/serializer` and the generated code of `k8s.io/api`: fields that are no pointers are
-//! written even where they are empty, so bytes are equal to a real API server's. `resourceVersion` is not
-//! stored; whoever reads a value puts the key's revision there.
+//! Mirrors `runtime/serializer` and the generated code of `k8s.io/api`. Non-pointer fields are
+//! written even when empty, so the bytes equal a real API server's. `resourceVersion` is not
+//! stored; the reader fills it in from the key's revision.
 //!
-//! Left out: YAML values and values in base64, which a real server would still read, and encryption at rest.
+//! Left out: YAML and base64 values, which a real server would still read, and encryption at rest.
 
 mod decode;
 mod definition;
@@ -23,17 +23,17 @@ use serde_json::Value;
 
 use crate::kinds::{self, Kind};
 
-/// How protobuf begins.
+/// The magic prefix of a protobuf value.
 pub const PREFIX: &[u8] = b"k8s\0";
 /// Where the API server's kinds are registered, which its errors name.
 const SCHEME: &str = "pkg/api/legacyscheme/scheme.go:30";
 
-/// The bytes that a create or update puts into etcd. What is no built-in kind is a custom resource.
+/// The bytes that a create or update puts into etcd. Unknown kinds are treated as custom resources.
 pub fn encode(object: &Value) -> Result<Vec<u8>, String> {
     encode_as(object, false)
 }
 
-/// The same of a server that keeps built-in kinds as JSON too (`--storage-media-type=application/json`).
+/// Like [`encode`], for a server run with `--storage-media-type=application/json`.
 pub fn encode_json(object: &Value) -> Result<Vec<u8>, String> {
     encode_as(object, true)
 }
@@ -70,7 +70,7 @@ pub fn decode(bytes: &[u8]) -> Result<Value, String> {
     }
 }
 
-/// The same for a custom resource, which is JSON and nothing else.
+/// Like [`decode`] for a custom resource, which is always JSON.
 pub fn decode_custom(bytes: &[u8]) -> Result<Value, String> {
     let object = json::parse(bytes)?;
     match object["kind"].as_str() {
@@ -110,7 +110,7 @@ fn decode_json(bytes: &[u8]) -> Result<Value, String> {
     }
 }
 
-/// What the last of all decoders says of a value that has no form that any of them knows.
+/// The error of the last fallback decoder, for a value in no known format.
 fn no_format(bytes: &[u8]) -> String {
     let Some(decoded) = std::str::from_utf8(bytes).ok().and_then(decode_padded) else {
         return kinds::base64_error(bytes);

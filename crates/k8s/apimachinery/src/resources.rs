@@ -1,8 +1,8 @@
-//! The resources of Kubernetes 1.37: their names, kinds, groups, and where they lie below `/registry`.
+//! The resources of Kubernetes 1.37: their names, kinds, groups and key prefixes under `/registry`.
 //!
-//! It mirrors what discovery tells (`kubectl api-resources -o wide`), `client-go/restmapper`'s way from a word
-//! of the command line to a resource, and the special directories of `pkg/kubeapiserver`. Left out: versions
-//! that are off unless asked for, and `autoscaling/v1`.
+//! Mirrors discovery (`kubectl api-resources -o wide`), name resolution in `client-go/restmapper`,
+//! and the special prefixes of `pkg/kubeapiserver`. Left out: versions that are disabled by
+//! default, and `autoscaling/v1`.
 
 mod table;
 
@@ -16,16 +16,16 @@ pub struct Resource {
     pub plural: String,
     pub singular: String,
     pub kind: String,
-    /// Empty for the first group.
+    /// Empty for the core group.
     pub group: String,
     pub version: String,
     pub namespaced: bool,
     pub short_names: Vec<String>,
     pub categories: Vec<String>,
     pub verbs: Vec<String>,
-    /// What follows the plural and a slash: `status`, `scale`, `log`, ...
+    /// `status`, `scale`, `log`, ...
     pub subresources: Vec<String>,
-    /// Below `/registry`; empty for what is never stored.
+    /// The key prefix under `/registry`; empty for resources that are never stored.
     pub directory: String,
 }
 
@@ -40,8 +40,8 @@ pub fn of_kind(api_version: &str, kind: &str) -> Option<&'static Resource> {
     builtin().iter().find(|own| own.kind == kind && own.api_version() == api_version)
 }
 
-/// What a word of the command line means: a plural, a singular, a short name, each also with the group or
-/// version and group behind it (`deploy`, `deployments.apps`, `deployments.v1.apps`). The first that fits counts.
+/// Resolves a plural, singular or short name, optionally followed by a group or a version and group
+/// (`deploy`, `deployments.apps`, `deployments.v1.apps`). The first match wins.
 pub fn find<'r>(resources: &'r [Resource], word: &str) -> Option<&'r Resource> {
     let (name, rest) = word.split_once('.').unwrap_or((word, ""));
     let with_version = rest.split_once('.').and_then(|(version, group)| {
@@ -65,7 +65,7 @@ fn named<'r>(
 }
 
 impl Resource {
-    /// The custom resources of a definition, one for each served version.
+    /// The custom resources of a CRD, one for each served version.
     pub fn custom(definition: &Value) -> Vec<Resource> {
         let spec = &definition["spec"];
         let text = |value: &Value| value.as_str().unwrap_or_default().to_string();
@@ -120,7 +120,7 @@ impl Resource {
         self.verbs.iter().any(|own| own == verb)
     }
 
-    /// The path of an object. Without a name it is that of the list, without a namespace of all of them.
+    /// The URL path of an object. An empty name gives the list, an empty namespace all namespaces.
     pub fn path(&self, namespace: &str, name: &str) -> String {
         let root = if self.group.is_empty() { "/api" } else { "/apis" };
         let mut path = format!("{root}/{}", self.api_version());
@@ -131,8 +131,8 @@ impl Resource {
         if name.is_empty() { path } else { path + "/" + name }
     }
 
-    /// The key of an object in etcd. Without a name, and without a namespace, it is what the keys of a list
-    /// begin with, which ends in a slash.
+    /// The etcd key of an object. With an empty name (and namespace) it is the prefix of a list,
+    /// ending in a slash.
     pub fn key(&self, prefix: &str, namespace: &str, name: &str) -> String {
         let mut key = format!("{prefix}/{}/", self.directory);
         if self.namespaced && !namespace.is_empty() {
@@ -146,7 +146,7 @@ fn qualified(name: &str, group: &str) -> String {
     if group.is_empty() { name.to_string() } else { format!("{name}.{group}") }
 }
 
-/// The words of a list with commas, where `-` is an empty one.
+/// Splits a comma-separated list; `-` is the empty list.
 fn words(list: &str) -> Vec<String> {
     list.split(',').filter(|word| *word != "-").map(str::to_string).collect()
 }
@@ -160,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn kubectls_words_lead_to_resources() {
+    fn kubectl_names_resolve_to_resources() {
         for (word, name) in [
             ("po", "pods"),
             ("Pod", "pods"),
@@ -208,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn a_definition_makes_resources() {
+    fn a_crd_yields_its_served_resources() {
         let definition = serde_json::json!({"spec": {
             "group": "stable.example.com",
             "names": {"plural": "crontabs", "kind": "CronTab", "shortNames": ["ct"]},

@@ -1,7 +1,7 @@
-//! Label and field selectors, with the texts of `labels.Parse`, `metav1.LabelSelectorAsSelector` and
-//! `fields.ParseSelector`, and the rules for names ([`names`]).
+//! Label and field selectors, with the messages of `labels.Parse`, `metav1.LabelSelectorAsSelector`
+//! and `fields.ParseSelector`, and name validation ([`names`]).
 //!
-//! Left out: which fields a resource may be selected by, which its server knows.
+//! The API server, not this module, decides which fields of a resource are selectable.
 
 pub mod fields;
 pub mod names;
@@ -42,7 +42,8 @@ pub enum Operator {
 }
 
 impl Selector {
-    /// The text behind `-l`, for example `a=b,c!=d,e in (f,g),!h`. An empty one selects everything.
+    /// Parses the argument of `-l`, for example `a=b,c!=d,e in (f,g),!h`. An empty selector selects
+    /// everything.
     pub fn parse(text: &str) -> Result<Selector, String> {
         Ok(Selector::new(parse::requirements(text)?))
     }
@@ -96,7 +97,7 @@ impl Selector {
 }
 
 impl Requirement {
-    /// The same checks for a text and for an object.
+    /// Validates a requirement from either a string or a `LabelSelector`.
     fn new(key: &str, operator: Operator, values: BTreeSet<String>) -> Result<Requirement, String> {
         let mut errors = Vec::new();
         let shown = |text: &str| golang::quote::quote(text.as_bytes());
@@ -207,7 +208,7 @@ mod tests {
     ];
 
     #[test]
-    fn selectors_are_gos_own() {
+    fn selectors_match_go() {
         let labels = LABELS.map(|text| serde_json::from_str::<Value>(text).unwrap());
         for line in include_str!("../tests/data/selectors.jsonl").lines() {
             let row: Value = serde_json::from_str(line).unwrap();
@@ -240,14 +241,14 @@ mod tests {
 
     proptest::proptest! {
         #[test]
-        fn what_is_read_is_shown_so_that_it_is_read_again(text in "[ab!=,() inot<>1-]{0,12}") {
+        fn selectors_round_trip_through_display(text in "[ab!=,() inot<>1-]{0,12}") {
             if let Ok(selector) = Selector::parse(&text) {
                 proptest::prop_assert_eq!(Selector::parse(&selector.to_string()), Ok(selector));
             }
         }
 
         #[test]
-        fn any_text_is_read_or_refused(text: String) {
+        fn parsing_never_panics(text: String) {
             let _ = (Selector::parse(&text), fields::Selector::parse(&text));
         }
     }

@@ -1,11 +1,11 @@
-//! `metav1.Status`: how an API server says no.
+//! `metav1.Status`: the API server's error response.
 
 use serde_json::{Value, json};
 
-/// An answer that is no object.
+/// A failure response.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Status {
-    /// HTTP's.
+    /// The HTTP status code.
     pub code: u16,
     /// `NotFound`, `Conflict`, ...
     pub reason: String,
@@ -19,7 +19,7 @@ impl Status {
         Status { code, reason: reason.into(), message: message.into(), details: None }
     }
 
-    /// As it is sent.
+    /// The wire form.
     pub fn to_json(&self) -> Value {
         let mut status = json!({
             "kind": "Status",
@@ -36,7 +36,7 @@ impl Status {
         status
     }
 
-    /// What an answer says, if it is one.
+    /// Parses a response body, if it is a failure status.
     pub fn from_json(value: &Value) -> Option<Status> {
         let text = |name: &str| value[name].as_str().unwrap_or_default().to_string();
         if value["kind"] != "Status" || value["status"] != "Failure" {

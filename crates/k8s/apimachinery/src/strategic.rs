@@ -1,8 +1,8 @@
-//! Strategic merge patches: the API server's own, which merge lists by a key that the type names, and the
-//! three-way patch of `kubectl apply`.
+//! Strategic merge patches, which merge lists by a key that the type declares, and the three-way
+//! patch of `kubectl apply`.
 //!
-//! It mirrors `util/strategicpatch`, its texts and the order of lists included. Left out: `apply
-//! --overwrite=false`, which looks for conflicts.
+//! Mirrors `util/strategicpatch`, including its messages and list ordering. Left out: the conflict
+//! detection of `apply --overwrite=false`.
 
 mod diff;
 mod lists;
@@ -26,15 +26,15 @@ pub fn apply(kind: &Kind, object: &Value, patch: &Value) -> Result<Value, String
         .map(Value::Object)
 }
 
-/// The patch that makes the modified object of the original one.
+/// The patch that turns `original` into `modified`.
 pub fn diff(kind: &Kind, original: &Value, modified: &Value) -> Result<Value, String> {
     let options = diff::Options { order: true, changes: true, deletions: true, retain_keys: false };
     let schema = Schema::Struct(kind.get());
     diff::fields(&fields(original)?, &fields(modified)?, &schema, options).map(Value::Object)
 }
 
-/// The patch of `kubectl apply`: what changed from the live object to the new configuration, and the deletion
-/// of what only the last configuration had.
+/// The patch of `kubectl apply`: the changes from the live object to the new configuration, plus
+/// deletions of fields that only the last applied configuration had.
 pub fn three_way(
     kind: &Kind,
     original: &Value,
@@ -60,10 +60,10 @@ fn fields(value: &Value) -> Result<Fields, String> {
     }
 }
 
-/// What is known of the type of an object.
+/// The type information for an object.
 enum Schema {
     Struct(&'static Type),
-    /// A map, or a type without fields of its own, by the name that errors show.
+    /// A map or a type without fields, with the name used in errors.
     Other(&'static str),
 }
 
@@ -135,9 +135,9 @@ mod tests {
     use super::*;
     use crate::kinds::kind;
 
-    /// Objects and patches, and what Go's library makes of them.
+    /// The fixture holds objects, patches and the Go library's results.
     #[test]
-    fn patches_are_gos_own() {
+    fn strategic_patches_match_go() {
         let mut wrong = Vec::new();
         for line in include_str!("../tests/data/strategic.jsonl").lines() {
             let row: Value = serde_json::from_str(line).unwrap();

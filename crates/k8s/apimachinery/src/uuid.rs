@@ -1,4 +1,4 @@
-//! Names that nobody else has (`util/uuid`).
+//! UUID generation (`util/uuid`).
 
 /// A random UUID of version 4, made of two random numbers.
 pub fn uuid(high: u64, low: u64) -> String {
@@ -16,7 +16,7 @@ pub fn uuid(high: u64, low: u64) -> String {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn version_and_variant_are_told() {
+    fn version_and_variant_bits_are_set() {
         assert_eq!(super::uuid(0, 0), "00000000-0000-4000-8000-000000000000");
         assert_eq!(super::uuid(u64::MAX, u64::MAX), "ffffffff-ffff-4fff-bfff-ffffffffffff");
     }

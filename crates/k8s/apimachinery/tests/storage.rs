@@ -1,4 +1,4 @@
-//! Bytes that real API servers wrote, both ways.
+//! Decodes and re-encodes values written by real API servers.
 
 #![allow(clippy::disallowed_methods)] // a test reads its tables from real files
 
@@ -13,7 +13,7 @@ use proptest::sample::Index;
 use proto::base64::decode_padded;
 use serde_json::{Value, json};
 
-/// All that a whole control plane has stored; it lies beside the repository and may be missing.
+/// A dump of a whole control plane's keys. It is outside the repository and may be missing.
 const MEASURED: &str =
     concat!(env!("CARGO_MANIFEST_DIR"), "/../../../../shared/external/registry-dump.jsonl");
 
@@ -27,7 +27,7 @@ fn rows(text: &str) -> Vec<(String, Vec<u8>)> {
     text.lines().map(row).collect()
 }
 
-/// Every value must come back; the number of those in protobuf and in JSON.
+/// Asserts that every value round-trips. Returns the numbers of protobuf and JSON values.
 fn round_trips(rows: Vec<(String, Vec<u8>)>) -> (usize, usize) {
     let (mut protobuf, mut json, mut wrong) = (0, 0, Vec::new());
     for (key, mut value) in rows {
@@ -53,12 +53,12 @@ fn round_trips(rows: Vec<(String, Vec<u8>)>) -> (usize, usize) {
 }
 
 #[test]
-fn a_value_of_each_sort_comes_back_byte_for_byte() {
+fn sample_values_round_trip_byte_for_byte() {
     assert_eq!(round_trips(rows(include_str!("data/stored.jsonl"))), (14, 2));
 }
 
 #[test]
-fn all_measured_values_come_back_byte_for_byte() {
+fn a_full_registry_dump_round_trips_byte_for_byte() {
     match std::fs::read_to_string(MEASURED) {
         Ok(text) => assert_eq!(round_trips(rows(&text)), (464, 24)),
         Err(_) => println!("skipped: ../shared/external/registry-dump.jsonl is not there"),
@@ -66,7 +66,7 @@ fn all_measured_values_come_back_byte_for_byte() {
 }
 
 #[test]
-fn garbage_is_refused_in_the_servers_words() {
+fn garbage_is_rejected_with_the_api_servers_errors() {
     for line in include_str!("data/garbage.jsonl").lines() {
         let [value, error]: [String; 2] = serde_json::from_str(line).unwrap();
         let value = decode_padded(&value).unwrap();
@@ -122,12 +122,12 @@ proptest! {
     }
 
     #[test]
-    fn any_bytes_are_read_or_refused(bytes: Vec<u8>) {
+    fn decoding_never_panics(bytes: Vec<u8>) {
         let _ = (decode(&bytes), decode(&[b"k8s\0", &bytes[..]].concat()), decode_custom(&bytes));
     }
 
     #[test]
-    fn config_maps_come_back(data: BTreeMap<String, String>, name: String, generation: i64) {
+    fn config_maps_round_trip(data: BTreeMap<String, String>, name: String, generation: i64) {
         let mut object = json!({
             "apiVersion": "v1", "kind": "ConfigMap", "data": data,
             "metadata": {"name": name, "generation": generation},
@@ -141,7 +141,7 @@ proptest! {
     }
 }
 
-/// `auger` (`github.com/etcd-io/auger`) prints the same YAML of the same bytes, and makes the same bytes of it.
+/// `auger` (`github.com/etcd-io/auger`) decodes to the same YAML and encodes to the same bytes.
 #[test]
 fn the_real_auger_reads_and_writes_the_same() {
     let auger = |command: &str, input: &[u8]| {
@@ -161,7 +161,7 @@ fn the_real_auger_reads_and_writes_the_same() {
     let all = std::fs::read_to_string(MEASURED).unwrap_or_default();
     let rows = rows(include_str!("data/stored.jsonl")).into_iter().chain(rows(&all));
     let mut compared = 0;
-    // What is JSON goes through it as it is, and 1.37 has added a status to CSINodes.
+    // auger passes JSON through unchanged, and 1.37 added a status to CSINodes.
     let is_compared = |(key, value): &(String, Vec<u8>)| {
         value.starts_with(protobuf::PREFIX) && !key.starts_with("/registry/csinodes/")
     };

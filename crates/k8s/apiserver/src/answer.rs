@@ -1,4 +1,4 @@
-//! Answers: bodies in the order in which Go's structs write their fields, and the usual ways to say no
+//! Response bodies, with fields in the order of Go's structs, and the standard errors
 //! (`apimachinery/pkg/api/errors`).
 
 use apimachinery::Value;
@@ -7,7 +7,7 @@ use golang::json::{Object, array};
 use proto::http::{Header, Response};
 use serde_json::json;
 
-/// What a verb has come to.
+/// The result of an API operation.
 pub(crate) type Outcome<T> = Result<T, Status>;
 
 /// A resource as errors name it.
@@ -67,7 +67,7 @@ impl Named {
         )
     }
 
-    /// What is wrong with an object, field by field.
+    /// The validation error for an object, with one cause per field.
     pub(crate) fn invalid(&self, name: &str, causes: &[Cause]) -> Status {
         let texts: Vec<String> = causes.iter().map(Cause::text).collect();
         let why = match &texts[..] {
@@ -86,7 +86,7 @@ fn qualified(name: &str, group: &str) -> String {
     if group.is_empty() { name.into() } else { format!("{name}.{group}") }
 }
 
-/// One thing that is wrong (`field.Error`).
+/// One validation error (`field.Error`).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Cause {
     /// `FieldValueInvalid`.
@@ -134,7 +134,7 @@ pub(crate) fn bad_request(message: impl Into<String>) -> Status {
     Status::new(400, "BadRequest", message)
 }
 
-/// A body is not what its type wants.
+/// The error for a body that does not match its type.
 pub(crate) fn unfit(kind: &str, version: &str, why: &str) -> Status {
     bad_request(format!("{kind} in version \"{version}\" cannot be handled as a {kind}: {why}"))
 }
@@ -209,7 +209,7 @@ pub(crate) fn refused(status: &Status) -> Response {
     json_body(status.code, status_text(status))
 }
 
-/// A list's text, whose items are text already.
+/// Serialises a list whose items are already serialised.
 pub(crate) fn list_text(api_version: &str, kind: &str, meta: &str, items: Vec<String>) -> String {
     Object::new()
         .string("apiVersion", api_version)

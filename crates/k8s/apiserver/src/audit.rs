@@ -1,9 +1,10 @@
-//! Who has asked for which write: what a real server's audit log would tell (`k8s.io/apiserver/pkg/audit`), kept in
-//! memory and read from the side.
+//! Records which client requested each write, like an audit log (`k8s.io/apiserver/pkg/audit`). It
+//! is kept in memory and read out of band.
 //!
-//! Each request is served with its [`Origin`] at hand, so that a transaction knows on whose behalf it is sent. What the
-//! watch cache hears of and no server has written came by another way, such as `etcdctl`; of resources that nobody
-//! watches this is not noticed. It lives on the machine, so that it outlives the servers that run there.
+//! Each request is served with its [`Origin`] set, so transactions can be attributed to it. A write
+//! that the watch cache sees but no server made came from another client, such as `etcdctl`; such
+//! writes go unnoticed for unwatched resources. The log belongs to the machine, so it survives
+//! server restarts.
 
 use std::cell::RefCell;
 use std::collections::VecDeque;
@@ -19,21 +20,21 @@ use proto::etcdserverpb::{TxnRequest, TxnResponse};
 
 use crate::request::Request;
 
-/// An answer of etcd may come after the news of what it has done.
+/// How long to wait for etcd's response to a write, which may arrive after its watch event.
 const NEWS_US: Micros = 100_000;
-/// Who does not say which program asks, as in `managedFields`.
+/// The name for a client that does not identify its program, as in `managedFields`.
 const NAMELESS: &str = "unknown";
 
 #[derive(Default)]
 pub(crate) struct Audit {
-    /// On whose behalf the server works at this moment.
+    /// The origin of the request currently being polled.
     present: RefCell<Option<Rc<Origin>>>,
     writes: RefCell<VecDeque<WriteView>>,
     leases: RefCell<VecDeque<WriteView>>,
     callers: RefCell<Vec<CallerView>>,
 }
 
-/// Who has sent a request, and which.
+/// A request and its sender.
 #[derive(Debug)]
 pub(crate) struct Origin {
     program: String,
@@ -58,7 +59,7 @@ impl Origin {
     }
 }
 
-/// A watch that somebody has open. Dropping it closes it.
+/// An open watch. Dropping this removes it from the caller's record.
 pub(crate) struct Watching<'a> {
     audit: &'a Audit,
     origin: &'a Origin,
@@ -76,7 +77,7 @@ impl Drop for Watching<'_> {
 }
 
 impl Audit {
-    /// That of a machine.
+    /// The machine's audit log.
     pub(crate) fn of(kernel: &dyn Kernel) -> Rc<Audit> {
         kernel.residents().get::<Audit>().unwrap_or_else(|| {
             let audit = Rc::new(Audit::default());
@@ -85,7 +86,7 @@ impl Audit {
         })
     }
 
-    /// Serves a request: what is written meanwhile is written for it.
+    /// Runs `work`, attributing its writes to `origin`.
     pub(crate) async fn serve(&self, origin: &Rc<Origin>, work: impl Future<Output = ()>) {
         self.with_caller(origin, |caller| {
             caller.requests += 1;
@@ -101,7 +102,7 @@ impl Audit {
         .await;
     }
 
-    /// Whether the server works for somebody at this moment.
+    /// Whether a client request is currently being served.
     pub(crate) fn is_serving(&self) -> bool {
         self.present.borrow().is_some()
     }
@@ -128,7 +129,7 @@ impl Audit {
         change(&mut callers[at]);
     }
 
-    /// What a transaction has written, if it has. All keys of that server begin with `prefix`.
+    /// Records the writes of a transaction, if it succeeded. `prefix` is the server's key prefix.
     pub(crate) fn wrote(
         &self,
         prefix: &str,
@@ -159,7 +160,7 @@ impl Audit {
                 revision: answer.header.as_ref().map_or(0, |header| header.revision),
                 key: String::from_utf8_lossy(key).into_owned(),
                 deed,
-                // What nobody has asked for is the server's own.
+                // Writes outside any request are attributed to the server.
                 program: by.as_deref().map_or("kube-apiserver", |by| &by.program).into(),
                 part: text(|by| &by.part),
                 user: text(|by| &by.user),
@@ -174,7 +175,7 @@ impl Audit {
         }
     }
 
-    /// The watch cache has heard of a write.
+    /// Records a write seen by the watch cache.
     pub(crate) fn heard(&self, prefix: &str, write: WriteView) {
         let is_known = |known: &RefCell<VecDeque<WriteView>>| {
             known.borrow().iter().rev().any(|own| is_same(own, &write))
@@ -188,7 +189,7 @@ impl Audit {
         let below = write.key.strip_prefix(prefix).and_then(|rest| rest.strip_prefix('/'));
         let is_lease = below.is_some_and(is_lease);
         let mut writes = if is_lease { &self.leases } else { &self.writes }.borrow_mut();
-        // The news of it may have come first.
+        // Its watch event may have arrived first.
         if let Some(at) = writes.iter().rposition(|own| is_same(own, &write)) {
             writes.remove(at);
         }
@@ -224,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn leases_crowd_out_nothing_but_leases() {
+    fn lease_writes_do_not_evict_other_writes() {
         let audit = Audit::default();
         heard(&audit, 1, "/registry/pods/leases/a");
         for revision in 0..2 * WRITES_MAX as i64 {
@@ -236,7 +237,7 @@ mod tests {
     }
 
     #[test]
-    fn who_names_no_program_is_not_the_server() {
+    fn a_client_without_a_user_agent_is_logged_as_unknown() {
         let request = Request::new(http::Request::default());
         assert_eq!(Origin::new(&request, "node01", 0).program, "unknown");
         assert_eq!(Origin::new(&Request::own(), "node01", 0).program, "kube-apiserver");

@@ -1,7 +1,9 @@
-//! Who asks: a certificate's owner, a token's, or nobody in particular (`pkg/endpoints/filters/authentication.go`).
+//! Authentication by client certificate, by token, or as anonymous
+//! (`pkg/endpoints/filters/authentication.go`).
 //!
-//! Tokens are those of service accounts, and of `kubeadm join`, which are secrets of the cluster's own. Where everybody
-//! may do everything, any token is as good. Left out: the tokens of files and of other services.
+//! Supports service account tokens and the bootstrap tokens of `kubeadm join`, which are stored as
+//! Secrets. With `AlwaysAllow`, tokens are not checked. Left out: token files and external
+//! authenticators.
 
 use std::rc::Rc;
 
@@ -20,7 +22,7 @@ use crate::tokens;
 
 const INVALID: &str = "invalid bearer token";
 
-/// The user of a request, if he may make it.
+/// Authenticates and authorizes a request, and returns its user.
 pub(crate) async fn identify(
     server: &Rc<Server>,
     entry: Entry,
@@ -47,7 +49,7 @@ pub(crate) async fn identify(
     }
 }
 
-/// Whose token it is. The error is for the server's log.
+/// The user a token belongs to. The error is for the server's log.
 async fn owner(server: &Rc<Server>, token: &str) -> Result<User, &'static str> {
     if token.matches('.').count() == 2 {
         return tokens::owner(server, token).await;
@@ -76,7 +78,7 @@ async fn owner(server: &Rc<Server>, token: &str) -> Result<User, &'static str> {
     Ok(User::known(&format!("system:bootstrap:{id}"), groups))
 }
 
-/// A text of a secret's data.
+/// A decoded entry of a Secret's data.
 fn of(secret: &Value, name: &str) -> String {
     let data = secret["data"][name].as_str().and_then(decode_padded).unwrap_or_default();
     String::from_utf8_lossy(&data).into_owned()

@@ -1,9 +1,10 @@
-//! The watch cache (`storage/cacher`): one list and one watch of etcd for all who list and watch a resource.
+//! The watch cache (`storage/cacher`): one etcd list and watch per resource, shared by all clients.
 //!
-//! It keeps the newest objects and what has changed since it began, so that a list of an older revision is the
-//! newest one with its changes undone. Before a consistent list it asks etcd for its revision, and for a sign that
-//! the watch has come so far. An etcd that was restored from an older snapshot is behind all that: lists stay as they
-//! were, and only whoever asks for one object learns the truth ([`Watch`]). Left out: a limit by memory.
+//! It keeps the latest objects and recent changes, and serves an older revision by undoing changes.
+//! For a consistent list it reads etcd's revision and requests progress notifications until the
+//! watch has reached it. After etcd is restored from an older snapshot the cache is ahead of it:
+//! lists stay stale, and only single-object reads see the restored data ([`Watch`]). Left out: a
+//! memory limit.
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, VecDeque};
@@ -21,14 +22,14 @@ use crate::storage::{Form, Stored};
 
 /// Changes that are remembered.
 const CHANGES_MAX: usize = 1_000;
-/// Between two attempts to have something from etcd.
+/// The delay between retries against etcd.
 const PAUSE_US: u64 = 200_000;
-/// A watch that fails is begun again for so long, and then all is listed.
+/// A failing watch is retried for this long before the cache relists.
 const FAILS_US: u64 = 30_000_000;
-/// Who has not failed for so long begins to count anew.
+/// The retry window resets this long after its first failure.
 const CALM_US: u64 = 60_000_000;
 
-/// What has become of a key.
+/// One change to a key.
 #[derive(Clone, Debug)]
 pub(crate) struct Change {
     pub(crate) revision: i64,
@@ -48,7 +49,7 @@ pub(crate) struct Cache {
     changes: RefCell<VecDeque<Rc<Change>>>,
     /// All changes after this revision are remembered.
     begins: Cell<i64>,
-    /// Up to which etcd is known; 0 before the first list.
+    /// The revision that the cache has reached; 0 before the first list.
     revision: Cell<i64>,
     is_followed: Cell<bool>,
     watch: RefCell<Option<Rc<Watch>>>,
@@ -60,7 +61,7 @@ impl Cache {
         Cache { prefix, form, ..Cache::default() }
     }
 
-    /// Whether this is the first time that somebody asks.
+    /// True on the first call only.
     pub(crate) fn is_new(&self) -> bool {
         !self.is_followed.replace(true)
     }
@@ -81,7 +82,7 @@ impl Cache {
         self.objects.borrow().values().cloned().collect()
     }
 
-    /// What it held at an older revision; None if that is forgotten.
+    /// The objects at an older revision; `None` if that is outside the retained history.
     pub(crate) fn objects_at(&self, revision: i64) -> Option<Vec<Rc<Stored>>> {
         if revision < self.begins.get() || revision > self.revision.get() {
             return None;
@@ -99,7 +100,7 @@ impl Cache {
         Some(objects.into_values().collect())
     }
 
-    /// What has changed after that revision.
+    /// The changes after that revision.
     pub(crate) fn changes_after(&self, revision: i64) -> Vec<Rc<Change>> {
         let changes = self.changes.borrow();
         let first = changes.partition_point(|change| change.revision <= revision);
@@ -118,7 +119,7 @@ impl Cache {
         }
     }
 
-    /// Resolves once it knows all that etcd knows now.
+    /// Resolves once the cache has reached etcd's current revision.
     pub(crate) async fn catch_up(&self, etcd: &Etcd) -> Result<(), Failure> {
         self.ready().await;
         let key = Bytes::from(self.prefix.clone());
@@ -128,7 +129,7 @@ impl Cache {
             if let Some(watch) = &*self.watch.borrow() {
                 watch.ask_progress();
             }
-            // An answer comes only from a watch that keeps up, so it is asked for again.
+            // etcd only answers progress requests for synced watchers, so keep asking.
             let until_us = etcd.kernel.now_us() + 100_000;
             let _ = crate::etcd::within(&etcd.kernel, until_us, self.bell.next()).await;
         }
@@ -166,8 +167,8 @@ impl Cache {
         Ok(())
     }
 
-    /// Watches until only another list helps: what has happened meanwhile is compacted, or a watch that fails has
-    /// been begun again for too long (`cache.Reflector`).
+    /// Watches until a relist is needed: the next revision is compacted, or the watch has been
+    /// failing for too long (`cache.Reflector`).
     async fn follow(&self, etcd: &Etcd) {
         let watch = Rc::new(Watch::new(self.prefix.clone(), self.revision.get()));
         self.watch.replace(Some(watch.clone()));
@@ -200,7 +201,7 @@ impl Cache {
                 });
             }
         }
-        // Beside events, and as the watch is created, it tells a revision that this watch may not have reached.
+        // Only progress notifications count. Other headers may be ahead of this watch.
         if !response.created && response.events.is_empty() {
             let known = response.header.map_or(0, |header| header.revision);
             self.revision.set(self.revision.get().max(known));
@@ -225,7 +226,7 @@ impl Cache {
     }
 }
 
-/// A write, of which nobody knows here who has asked for it.
+/// The audit record of a write whose origin is unknown.
 fn write(kv: &KeyValue, is_put: bool, now_us: u64) -> WriteView {
     let deed = match (is_put, kv.version) {
         (false, _) => Deed::Delete,

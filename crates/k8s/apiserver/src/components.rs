@@ -1,5 +1,5 @@
-//! `componentstatuses`: what the API server sees of its neighbours when it is asked (`registry/core/componentstatus`).
-//! Nothing of it is stored.
+//! `componentstatuses`: probes etcd, the scheduler and the controller manager on each request
+//! (`registry/core/componentstatus`). Nothing is stored.
 
 use std::rc::Rc;
 
@@ -17,7 +17,7 @@ use crate::registry::Resource;
 use crate::request::{Request, Target};
 use crate::serve::{Answer, Server, listed, shown};
 
-/// Programs on the same machine, and the ports at which they tell how they are.
+/// The components on the same machine and their health ports.
 const NEIGHBOURS: [(&str, u16); 2] = [("scheduler", 10259), ("controller-manager", 10257)];
 
 pub(crate) async fn answer(
@@ -45,7 +45,7 @@ pub(crate) async fn answer(
     Ok((200, text, Vec::new()))
 }
 
-/// What a neighbour says at `/healthz`, or why it says nothing.
+/// The body of a component's `/healthz`, or the connection error.
 async fn look(server: &Server, port: u16) -> Result<String, String> {
     let host = format!("127.0.0.1:{port}");
     let config = ClientConfig { insecure_skip_verify: true, ..ClientConfig::default() };

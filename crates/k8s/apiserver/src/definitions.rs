@@ -1,7 +1,8 @@
-//! Custom resources: what their definitions say becomes a resource, as `apiextensions-apiserver` does it.
+//! Serves custom resources from their CRDs, after `apiextensions-apiserver`.
 //!
-//! Three controllers of the real one work here as one task: it accepts names, establishes the resource, and empties
-//! it before its definition goes. Left out: conversion by webhooks, and conflicts of names between definitions.
+//! Three upstream controllers run here as one task: it accepts names, establishes the resource, and
+//! deletes its objects before the CRD is removed. Left out: conversion webhooks, and name conflicts
+//! between CRDs.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -23,7 +24,7 @@ const GROUP: &str = "apiextensions.k8s.io";
 const PLURAL: &str = "customresourcedefinitions";
 const CLEANUP: &str = "customresourcecleanup.apiextensions.k8s.io";
 
-/// The resource of the definitions themselves.
+/// The `customresourcedefinitions` resource itself.
 pub(crate) fn own_resource(prefix: &str) -> Resource {
     let dir = format!("/{GROUP}/{PLURAL}");
     let column = |name: &str, kind: &str, path: &str, priority| Column {
@@ -63,7 +64,7 @@ pub(crate) fn own_resource(prefix: &str) -> Resource {
     }
 }
 
-/// A column that no path leads to: `v1(storage)`.
+/// A computed column without a JSONPath: `v1(storage)`.
 pub(crate) const VERSIONS: &str = "versions";
 
 /// The served versions of a definition.
@@ -82,7 +83,7 @@ fn of_versions(definition: &Value) -> &[Value] {
     definition["spec"]["versions"].as_array().map_or(&[], Vec::as_slice)
 }
 
-/// What a new definition has before anybody has looked at it.
+/// Sets the initial status of a new CRD.
 pub(crate) fn begin(definition: &mut Value) {
     let stored = of_versions(definition).iter().filter(|version| version["storage"] == true);
     let stored: Vec<Value> = stored.map(|version| version["name"].clone()).collect();
@@ -109,7 +110,7 @@ pub(crate) fn fill(definition: &mut Value) {
     }
 }
 
-/// What is wrong with one.
+/// Validates a CRD.
 pub(crate) fn check(definition: &Value) -> Vec<Cause> {
     let (spec, mut causes) = (&definition["spec"], Vec::new());
     let text = |value: &Value| value.as_str().unwrap_or_default().to_string();
@@ -175,7 +176,7 @@ fn has_condition(definition: &Value, kind: &str) -> bool {
     all.clone().any(|there| there["type"] == kind && there["status"] == "True")
 }
 
-/// The first request to delete one only says so.
+/// The first delete request only marks the CRD as terminating and adds the finalizer.
 pub(crate) fn end(definition: &mut Value, now: &str) {
     if !definition["metadata"]["deletionTimestamp"].is_null() {
         return;
@@ -195,7 +196,7 @@ pub(crate) fn end(definition: &mut Value, now: &str) {
     );
 }
 
-/// The resources that a definition stands for, one a version, which share a cache.
+/// The resources of a CRD, one per served version. They share a cache.
 fn resources(prefix: &str, definition: &Value) -> Vec<Resource> {
     let spec = &definition["spec"];
     let text = |value: &Value| value.as_str().unwrap_or_default().to_string();
@@ -296,14 +297,14 @@ pub(crate) async fn control(server: Rc<Server>) {
                 tend(&server, &own, definition).await;
             }
         }
-        // What it has written itself comes back by the watch.
+        // The controller's own writes come back through the watch.
         while own.cache.revision() == seen {
             own.cache.changed().await;
         }
     }
 }
 
-/// Does the next thing that a definition needs. What fails is tried again when something has changed.
+/// Performs the next reconcile step for a CRD. Failures are retried on the next change.
 async fn tend(server: &Rc<Server>, own: &Resource, definition: &Value) {
     let now = meta::now(&server.kernel);
     let name = meta::text(definition, "name");
@@ -361,7 +362,7 @@ fn install(server: &Rc<Server>, definition: &Value) {
     made.into_iter().for_each(|resource| server.registry.add(resource));
 }
 
-/// Deletes all objects of a resource, then lets its definition go.
+/// Deletes all objects of a resource, then removes the CRD's finalizer.
 async fn clean_up(server: &Rc<Server>, place: &Place<'_>, definition: &Value) {
     let finalizers = definition["metadata"]["finalizers"].as_array().cloned().unwrap_or_default();
     if !finalizers.iter().any(|it| it == CLEANUP) {

@@ -1,9 +1,10 @@
-//! The listener's TLS, and who stands behind a request (`pkg/server/secure_serving.go`,
+//! TLS serving and client certificate authentication (`pkg/server/secure_serving.go`,
 //! `pkg/authentication/request`).
 //!
-//! A client may show a certificate and need not: one that `--client-ca-file` vouches for gives a user and groups, a
-//! bad one is `Unauthorized` at the first request, not a failed handshake. Without a certificate of its own the server
-//! speaks no TLS, where the real one would sign itself one. Left out: the headers of a proxy.
+//! Client certificates are optional. One signed by `--client-ca-file` yields a user and groups; an
+//! invalid one causes `Unauthorized` on the first request, not a failed handshake. Without a
+//! serving certificate this server uses plain HTTP, whereas the real one would self-sign. Left out:
+//! front proxy headers.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -22,17 +23,17 @@ use crate::authz::User;
 
 const USERS_MAX: usize = 256;
 
-/// How somebody comes in.
+/// The outcome of TLS authentication for a call.
 pub(crate) enum Entry {
-    /// With a certificate that is good, or with none.
+    /// A valid certificate, or none.
     In(Option<User>),
-    /// With a bad one, which the server's log says more of.
+    /// An invalid certificate, with the reason for the server's log.
     Unknown(String),
-    /// Not at all: he has had an answer, to a part of a handshake or to a request that has no place here.
+    /// The call was already answered: it was a handshake step or used the wrong protocol.
     Answered,
 }
 
-/// What a client has shown as it connected; nothing if it has no certificate.
+/// The certificate chain that a client presented; empty if it has none.
 type Shown = Rc<[Certificate]>;
 
 pub(crate) struct Door {
@@ -41,22 +42,22 @@ pub(crate) struct Door {
     sessions: Option<RefCell<Sessions<Shown>>>,
     /// `--client-ca-file`.
     authorities: Vec<Certificate>,
-    /// Who was let in, by sessions: from when and until when that holds.
+    /// Verified users by session, with the period for which the result is valid.
     users: RefCell<BTreeMap<u64, (i64, i64, User)>>,
 }
 
-/// The contents of the files that a door is made of.
+/// The contents of the listener's TLS files.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Material {
     /// `--tls-cert-file` and `--tls-private-key-file`.
     pub(crate) own: Option<(Vec<u8>, Vec<u8>)>,
     pub(crate) client_ca: Option<Vec<u8>>,
-    /// Its name, for an error.
+    /// The name of the client CA file, for errors.
     pub(crate) client_ca_name: String,
 }
 
 impl Door {
-    /// The error is of a file that does not hold together.
+    /// Fails if a certificate or key file is invalid.
     pub(crate) fn new(kernel: Rc<dyn Kernel>, material: &Material) -> Result<Door, String> {
         let authorities = material.client_ca.as_deref().map(|pem| {
             let found = pool(pem).ok().filter(|certificates| !certificates.is_empty());
@@ -73,7 +74,8 @@ impl Door {
             Some((certificate, key)) => {
                 let pair = KeyPair::parse(certificate, key).map_err(|error| error.to_string())?;
                 let config = ServerConfig { key_pair: pair, client_roots: authorities.clone() };
-                // No process has made a session in each microsecond of its life.
+                // Starting at the current time avoids the session ids of earlier processes, which
+                // create fewer than one per microsecond.
                 Some(RefCell::new(Sessions::new(config, kernel.now_us() + 1)))
             }
         };
@@ -124,7 +126,7 @@ impl Door {
         Ok(bytes::Bytes::new())
     }
 
-    /// A certificate that was good is good until it ends, or whoever vouches for it does.
+    /// Verifies a chain, caching the result until a certificate or CA expires.
     fn known(&self, session: u64, chain: &[Certificate]) -> Entry {
         let now_s = i64::try_from(self.kernel.wall_us() / 1_000_000).unwrap_or(i64::MAX);
         if let Some((from_s, to_s, user)) = self.users.borrow().get(&session)
@@ -146,7 +148,7 @@ impl Door {
         entry
     }
 
-    /// Whom a certificate names, if one of the authorities vouches for it now.
+    /// The user that a certificate names, if it currently verifies against the client CAs.
     fn user(&self, chain: &[Certificate]) -> Entry {
         let Some(own) = chain.first() else { return Entry::In(None) };
         let now_s = i64::try_from(self.kernel.wall_us() / 1_000_000).unwrap_or(i64::MAX);
@@ -173,7 +175,7 @@ fn colons(bytes: &[u8]) -> String {
     pairs.join(":")
 }
 
-/// What Go's server says to whoever speaks HTTP where TLS is spoken.
+/// The response of Go's server to plain HTTP on a TLS port.
 fn plain_request() -> Response {
     let body = "Client sent an HTTP request to an HTTPS server.\n";
     Response { status: 400, headers: Vec::new(), body: body.into() }

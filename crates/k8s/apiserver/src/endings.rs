@@ -1,4 +1,4 @@
-//! Objects that take time to end: pods, whose containers are stopped first, and namespaces, which are emptied.
+//! Graceful deletion of pods, whose containers stop first, and namespaces, which are emptied first.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -9,13 +9,13 @@ use posix::Kernel;
 
 use crate::meta;
 
-/// What a pod has to end, unless its spec or the request says otherwise.
+/// A pod's grace period, unless its spec or the request sets one.
 const GRACE_S: u64 = 30;
 
-/// Whoever has asked to delete a namespace is not answered from memory for so long (`forceLiveLookupTTL`).
+/// How long lookups of a namespace bypass the cache after a delete request (`forceLiveLookupTTL`).
 const ASKED_ANEW_US: u64 = 30_000_000;
 
-/// Namespaces that somebody has deleted here a short while ago: the cache may not know it yet.
+/// Namespaces recently deleted through this server, for which the cache may be stale.
 #[derive(Default)]
 pub(crate) struct EndingNamespaces(RefCell<BTreeMap<String, u64>>);
 
@@ -31,7 +31,7 @@ impl EndingNamespaces {
     }
 }
 
-/// The object as it is from the first request to delete it on; None for one that goes at once.
+/// The object marked as terminating, or `None` if it is deleted immediately.
 pub(crate) fn begin(object: &Value, options: &Value, kernel: &Rc<dyn Kernel>) -> Option<Value> {
     let mut next = object.clone();
     let is_ending = !object["metadata"]["deletionTimestamp"].is_null();

@@ -1,5 +1,6 @@
-//! `events.k8s.io`: the newer form of events, which are stored in the older one (`registry/core/event`). Whoever asks for
-//! one form gets what was written in the other, too. Left out: watching the newer form.
+//! Serves `events.k8s.io` by converting to and from core `v1` events, the stored form
+//! (`registry/core/event`). Both APIs show the same events. Left out: watching through
+//! `events.k8s.io`.
 
 use apimachinery::Value;
 use apimachinery::json::compact;
@@ -48,7 +49,7 @@ pub(crate) fn newer(mut response: Response) -> Response {
     response
 }
 
-/// A patch names only fields, and an item of a list does not say what it is.
+/// Converts an event. Patches and list items have no `kind`, and get none.
 fn in_form(api_version: &str, mut object: Value) -> Value {
     if !object.is_object() {
         return object;
@@ -70,7 +71,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_patch_stays_one() {
+    fn converting_a_patch_adds_no_kind_or_version() {
         assert_eq!(in_form("v1", json!({ "note": "a" })), json!({ "message": "a" }));
         let event = json!({ "apiVersion": "v1", "kind": "Event", "message": "a" });
         let newer = json!({ "apiVersion": NEWER, "kind": "Event", "note": "a" });

@@ -1,7 +1,9 @@
-//! Who manages which fields (`apimachinery/pkg/util/managedfields`, `structured-merge-diff`).
+//! Managed fields and server-side apply (`apimachinery/pkg/util/managedfields`,
+//! `structured-merge-diff`).
 //!
-//! A set of fields is the tree that `fieldsV1` shows: `f:NAME` below `f:NAME`, and `.` for a field that is in the set
-//! beside some of those below it. [`owners`] knows what can be such a field.
+//! A field set is the tree shown in `fieldsV1`: nested `f:NAME` entries, with `.` marking a field
+//! that is itself in the set along with some of its children. [`owners`] defines the units that can
+//! be owned.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +15,7 @@ use serde_json::{Map, json};
 use crate::owners;
 use crate::table::put_at;
 
-/// Metadata that nobody manages.
+/// Metadata fields that have no manager.
 const OF_NOBODY: [&str; 9] = [
     "creationTimestamp",
     "deletionGracePeriodSeconds",
@@ -98,7 +100,7 @@ impl Set {
         }
     }
 
-    /// Everything of a value that is new.
+    /// All fields of a new value.
     fn all(value: &Value) -> Set {
         let mut set = Set::leaf();
         for (name, value) in value.as_object().into_iter().flatten() {
@@ -107,7 +109,7 @@ impl Set {
         set
     }
 
-    /// What somebody has written down: values, items of lists, and objects only where they are empty.
+    /// The fields that a configuration sets: scalars, list items and empty objects.
     fn written(value: &Value) -> Set {
         match value.as_object().filter(|fields| !fields.is_empty()) {
             None => Set::leaf(),
@@ -122,13 +124,13 @@ impl Set {
         }
     }
 
-    /// What `new` has and `old` has not, or has otherwise.
+    /// The fields that `new` adds or changes.
     fn changed(old: &Value, new: &Value) -> Set {
         let mut set = Set::default();
         for (name, value) in new.as_object().into_iter().flatten() {
             let changed = match old.get(name) {
                 None => Set::all(value),
-                // A field that is always there is nobody's, only what is in it.
+                // An object that is always present has no owner; only its contents do.
                 Some(before) if value.is_object() && (before.is_object() || before.is_null()) => {
                     Set::changed(before, value)
                 }
@@ -145,7 +147,7 @@ fn kind(object: &Value) -> Option<&'static Kind> {
     kinds::kind(object["apiVersion"].as_str()?, object["kind"].as_str()?)
 }
 
-/// An object without what nobody manages, as a tree of what can be managed.
+/// The tree of an object's fields that can have a manager.
 fn managed(object: &Value, kind: Option<&'static Kind>) -> Value {
     let mut rest = all_but(object, &["apiVersion", "kind", "metadata"]);
     if rest.is_object() {
@@ -165,14 +167,14 @@ fn all_but(value: &Value, names: &[&str]) -> Value {
     rest.into()
 }
 
-/// Who writes, and how.
+/// The field manager of a write.
 #[derive(Clone, Debug)]
 pub(crate) struct Manager {
     pub(crate) name: String,
     pub(crate) api_version: String,
     /// `status`, `scale`, or empty.
     pub(crate) subresource: String,
-    /// The path of a field that is written in any case.
+    /// The path of a field that the manager owns even if it is unchanged.
     pub(crate) claims: Option<String>,
     pub(crate) time: String,
 }
@@ -204,15 +206,15 @@ fn entries(object: &Value) -> Vec<Value> {
     object["metadata"]["managedFields"].as_array().cloned().unwrap_or_default()
 }
 
-/// Writes down who manages what, once `new` takes the place of `old`.
+/// Updates `managedFields` for a write that replaces `old` with `new`.
 pub(crate) fn update(old: &Value, new: &mut Value, manager: &Manager) {
     let kind = kind(new);
-    // What every object of a kind has is nobody's.
+    // Fields that every object of a kind has get no owner.
     let bare = kind.filter(|_| old["kind"].is_null()).and_then(|kind| typed(kind, &json!({})).ok());
     let (before, after) = (managed(bare.as_ref().unwrap_or(old), kind), managed(new, kind));
     let (mut changed, gone) = (Set::changed(&before, &after), removed(&before, &after));
     if let Some(path) = &manager.claims {
-        // Whoever scales manages the number, also if it stays.
+        // A scale request owns the replica count even if it is unchanged.
         let mut claimed = Value::Null;
         put_at(&mut claimed, path, Value::Null);
         changed.join(&Set::written(&owners::seen(&claimed, None)));
@@ -276,10 +278,10 @@ fn keep(object: &mut Value, mut entries: Vec<Value>) {
     }
 }
 
-/// Server-side apply: what comes of a live object when `manager` wants its fields to be as in `config`.
+/// Server-side apply: merges `config` into the live object on behalf of `manager`.
 ///
 /// # Errors
-/// When others manage some of them and have other values there.
+/// A conflict, if another manager owns one of the fields with a different value.
 pub(crate) fn apply(
     live: &Value,
     config: &Value,
@@ -295,7 +297,7 @@ pub(crate) fn apply(
     }
     let (fields, mut object) = (Set::written(&wanted), live.clone());
     let mut differing = Set::changed(&managed(live, kind), &wanted);
-    // An object that is there on both sides is nobody's.
+    // The root object exists on both sides and has no owner.
     differing.is_in = false;
     let others: Vec<Value> =
         entries(live).into_iter().filter(|entry| !manager.is_of(entry, "Apply")).collect();
@@ -305,7 +307,7 @@ pub(crate) fn apply(
     overlay(&mut object, config, kind.map(Kind::get));
     let before = entries(live).into_iter().find(|entry| manager.is_of(entry, "Apply"));
     if let Some(before) = &before {
-        // What it had wanted and wants no more goes, unless somebody else has it too.
+        // Remove fields that this manager no longer sets, unless another manager owns them too.
         let mut dropped = Set::from_json(&before["fieldsV1"]);
         dropped.take(&fields);
         others.iter().for_each(|entry| dropped.take(&Set::from_json(&entry["fieldsV1"])));
@@ -426,7 +428,7 @@ mod tests {
     }
 
     #[test]
-    fn whoever_changes_a_field_manages_it() {
+    fn changing_a_field_takes_ownership_of_it() {
         let mut first = json!({ "metadata": { "name": "a", "labels": { "x": "1" } }, "spec": { "heat": 1, "l": [1] } });
         update(&json!({}), &mut first, &manager("create", "1"));
         let all = r#"{"f:metadata":{"f:labels":{".":{},"f:x":{}}},"f:spec":{".":{},"f:heat":{},"f:l":{}}}"#;
@@ -443,7 +445,7 @@ mod tests {
     }
 
     #[test]
-    fn an_apply_meets_those_who_manage_the_same() {
+    fn apply_conflicts_with_other_managers_of_a_field() {
         let config = |heat: u32| json!({ "metadata": { "name": "a" }, "spec": { "heat": heat } });
         let live =
             apply(&config(1), &config(1), &manager("kubectl", "1"), false).expect("nobody else");
@@ -455,7 +457,7 @@ mod tests {
         );
         let forced = apply(&live, &config(2), &night, true).expect("it is forced");
         assert_eq!(owners(&forced), [("night".into(), r#"{"f:spec":{"f:heat":{}}}"#.into())]);
-        // A field that its only owner wants no more goes.
+        // A field is removed when its only owner stops setting it.
         let gone = apply(&forced, &json!({ "spec": {} }), &night, false).expect("its own");
         assert_eq!(gone["spec"], json!({}));
     }

@@ -1,7 +1,7 @@
-//! `/healthz`, `/livez` and `/readyz`, whole and check by check (`pkg/server/healthz`).
+//! `/healthz`, `/livez` and `/readyz`, and their individual checks (`pkg/server/healthz`).
 //!
-//! The names are those of this release as kubeadm sets it up. What a check stands for is looked at where the lab has
-//! it: etcd, the first list of what is stored, and what a new server writes. The rest has begun with the program.
+//! The check names are those of this release as kubeadm configures it. Only etcd, the initial
+//! informer sync and the bootstrap writes are really checked. The other checks always pass.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -13,18 +13,18 @@ use crate::answer::text_body;
 use crate::request::Request;
 use crate::serve::Server;
 
-/// What a check looks at.
+/// The condition that a check tests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Looks {
-    /// At nothing: whoever can answer is well.
+    /// Always passes.
     Lives,
-    /// At etcd, within `--etcd-healthcheck-timeout`.
+    /// etcd answers within `--etcd-healthcheck-timeout`.
     Etcd,
-    /// At the same, within `--etcd-readycheck-timeout`.
+    /// etcd answers within `--etcd-readycheck-timeout`.
     EtcdReadiness,
-    /// Whether the first list of definitions is there.
+    /// The initial list of CRDs has completed.
     Informers,
-    /// Whether a new server has written all that it begins with.
+    /// The bootstrap objects have been written.
     Bootstrap,
 }
 
@@ -32,7 +32,7 @@ const ALL: [&str; 3] = ["healthz", "livez", "readyz"];
 const LIVING: [&str; 2] = ["healthz", "livez"];
 const READY: [&str; 1] = ["readyz"];
 
-/// In the order in which they are told, each with the paths that have it.
+/// The checks in output order, each with the endpoints that include it.
 const CHECKS: &[(&str, &[&str], Looks)] = &[
     ("ping", &ALL, Looks::Lives),
     ("log", &ALL, Looks::Lives),
@@ -73,15 +73,15 @@ const CHECKS: &[(&str, &[&str], Looks)] = &[
     ("shutdown", &READY, Looks::Lives),
 ];
 
-/// What the checks know.
+/// The state behind the checks.
 pub(crate) struct Health {
-    /// All that a new server writes is there.
+    /// The bootstrap objects have been written.
     pub(crate) has_begun: Cell<bool>,
     etcd: Probe,
     readiness: Probe,
 }
 
-/// A look at etcd that is taken at most twice in the time that it may take; who asks more often hears of the last one.
+/// An etcd probe, limited to two per timeout period. More frequent callers get the last result.
 struct Probe {
     timeout_us: u64,
     next_us: Cell<u64>,
@@ -108,13 +108,13 @@ impl Probe {
 }
 
 impl Health {
-    /// With the time that etcd has to answer, alive and ready.
+    /// Takes the etcd timeouts for the health and readiness checks.
     pub(crate) fn new(health_us: u64, ready_us: u64) -> Health {
         let (etcd, readiness) = (Probe::new(health_us), Probe::new(ready_us));
         Health { has_begun: Cell::new(false), etcd, readiness }
     }
 
-    /// How etcd is now.
+    /// etcd's current health.
     pub(crate) async fn of_etcd(&self, server: &Server) -> Result<(), String> {
         self.etcd.look(server).await
     }
@@ -170,7 +170,7 @@ async fn whole(
         }
         match server.health.check(server, *looks).await {
             Ok(()) => text.push_str(&format!("[+]{name} ok\n")),
-            // Anybody may ask; whoever may know more asks for the check itself.
+            // This endpoint is public, so only the individual check reveals the reason.
             Err(_) => {
                 has_failed = true;
                 text.push_str(&format!("[-]{name} failed: reason withheld\n"));

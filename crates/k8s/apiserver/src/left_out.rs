@@ -1,14 +1,16 @@
-//! What a real control plane has and this one has not, so that nobody takes it for his own mistake.
+//! Reports features of a real control plane that the lab lacks, so that users do not suspect their
+//! own mistake.
 //!
-//! A path that is left out answers 501, where 404 would say that Kubernetes has none. An object that nobody here acts on
-//! is stored like any other, as that is what there is to see in etcd, and whoever writes it gets a warning.
+//! An unimplemented path returns 501, since 404 would suggest that Kubernetes has no such path. An
+//! object that no controller here acts on is stored in etcd as usual, and the client gets a
+//! warning.
 
 use apimachinery::Value;
 use apimachinery::status::Status;
 
 use crate::registry::Resource;
 
-/// With all that lies below them.
+/// Unimplemented paths, including their subpaths.
 const PATHS: [&str; 8] = [
     "/.well-known/openid-configuration",
     "/apis/autoscaling/v1",
@@ -20,15 +22,15 @@ const PATHS: [&str; 8] = [
     "/statusz",
 ];
 
-/// Of the core group.
+/// Unimplemented subresources of the core group.
 const SUBRESOURCES: [(&str, &[&str]); 3] = [
     ("nodes", &["proxy"]),
     ("pods", &["ephemeralcontainers", "portforward", "proxy", "resize"]),
     ("services", &["proxy"]),
 ];
 
-/// Kinds that would have an effect in a cluster as kubeadm makes it, and what would bring it about. Ingresses and
-/// network policies have none there either.
+/// Kinds that would have an effect in a kubeadm cluster, each with the missing feature. Ingresses
+/// and network policies have no effect there either.
 const KINDS: [(&str, &str); 12] = [
     ("HorizontalPodAutoscaler", "autoscaling"),
     ("LimitRange", "enforcing limit ranges"),
@@ -44,11 +46,11 @@ const KINDS: [(&str, &str); 12] = [
     ("ValidatingWebhookConfiguration", "calling webhooks"),
 ];
 
-/// Where pods and those who make them have a pod's `spec`.
+/// The location of the pod spec in pods and workloads.
 const POD_SPECS: [&str; 3] =
     ["/spec", "/spec/template/spec", "/spec/jobTemplate/spec/template/spec"];
 
-/// What could keep a pod from a node, and the scheduler does not look at.
+/// Scheduling constraints that the lab's scheduler ignores.
 const POD_FIELDS: [(&str, &str); 4] = [
     ("/affinity/podAffinity/requiredDuringSchedulingIgnoredDuringExecution", "pod affinity"),
     (
@@ -63,7 +65,7 @@ pub(crate) fn refusal(what: &str) -> Status {
     Status::new(501, "NotImplemented", format!("{what} is not in this lab"))
 }
 
-/// The refusal of a path that a real server has.
+/// The 501 error for a path that only a real server has.
 pub(crate) fn path(path: &str) -> Option<Status> {
     let is_below = |own: &&str| {
         path.strip_prefix(own).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
@@ -74,7 +76,7 @@ pub(crate) fn path(path: &str) -> Option<Status> {
     if let Some(own) = PATHS.into_iter().find(is_below) {
         return Some(refusal(own));
     }
-    // A proxy's path goes on, so it names no `Target`.
+    // A proxy path has further segments, so it does not parse as a `Target`.
     let parts: Vec<&str> = path.strip_prefix("/api/v1/")?.split('/').collect();
     let (["namespaces", _, plural, _, name, ..] | [plural, _, name, ..]) = parts[..] else {
         return None;
@@ -83,7 +85,7 @@ pub(crate) fn path(path: &str) -> Option<Status> {
     is_left_out.then(|| refusal(&format!("{plural}/{name}")))
 }
 
-/// For whoever has written this object.
+/// Warnings for the client that wrote this object.
 pub(crate) fn warnings(resource: &Resource, object: &Value) -> Vec<String> {
     let named = &resource.named;
     let built_in = apimachinery::resources::builtin();

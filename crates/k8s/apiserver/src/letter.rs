@@ -1,11 +1,11 @@
-//! A value of etcd, opened: what its bytes are, and the object in them.
+//! Decodes an etcd value for the value inspector: its byte layout and the object in it.
 
 use apimachinery::{protobuf, yaml};
 use frame::kubernetes::{Letter, Piece};
 
 use crate::vault::cipher_of;
 
-/// Opens a value as far as that is possible for whoever has etcd and no keys.
+/// Decodes a value as far as is possible without the encryption keys.
 pub(crate) fn open(value: &[u8]) -> Letter {
     if let Some(prefix) = cipher_of(value) {
         let pieces = pieces([(Piece::Cipher, prefix), (Piece::Sealed, value.len() - prefix)]);
@@ -13,7 +13,7 @@ pub(crate) fn open(value: &[u8]) -> Letter {
     }
     let (yaml, why) = match protobuf::decode(value) {
         Ok(object) => (yaml::write(&object), String::new()),
-        // What no built-in kind is may be a custom resource.
+        // An unknown kind may be a custom resource.
         Err(why) => match protobuf::decode_custom(value) {
             Ok(object) => (yaml::write(&object), String::new()),
             Err(_) => (String::new(), why),
@@ -43,7 +43,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_value_is_opened_as_far_as_it_can_be_read() {
+    fn a_value_is_decoded_as_far_as_possible() {
         let secret = apimachinery::yaml::read(
             "apiVersion: v1\nkind: Secret\nmetadata:\n  name: db\ndata:\n  password: czNjcjN0\n",
         );

@@ -1,15 +1,16 @@
-//! `kube-apiserver`: etcd's client, and everybody else's server.
+//! `kube-apiserver`: a client of etcd, and the server for all other components.
 //!
-//! It mirrors `k8s.io/apiserver`: a request becomes the transaction that the real one sends ([`storage`]), lists and
-//! watches are served from a cache that one etcd watch feeds ([`cache`]), and an object's `resourceVersion` is its
-//! key's revision. [`definitions`] adds custom resources. From the outside inwards: `program` and `flags`, `door` (TLS),
-//! `authn` and `authz` (who asks, and what he may), `serve` (paths), `objects`, `lists` and `watches` (verbs), `registry` (which resources there are), `storage`,
-//! `vault` (encryption at rest), `etcd`.
+//! Mirrors `k8s.io/apiserver`: a request becomes the same transaction as upstream ([`storage`]),
+//! lists and watches are served from a cache fed by one etcd watch ([`cache`]), and an object's
+//! `resourceVersion` is its key's revision. [`definitions`] adds custom resources. The layers, from
+//! the outside in: `program` and `flags`, `door` (TLS), `authn` and `authz`, `serve` (routing),
+//! `objects`, `lists` and `watches` (verbs), `registry` (the served resources), `storage`, `vault`
+//! (encryption at rest), `etcd`.
 //!
-//! `apiextensions-apiserver` is the part of it that has custom resources alone. Aggregation and admission by
-//! webhooks are left out.
+//! `apiextensions-apiserver` is the subset that serves only custom resources. Aggregation and
+//! admission webhooks are left out.
 
-// An error is as large as an object of serde_json, which other crates of the same build decide.
+// `Status` holds a `serde_json::Value`, whose size depends on features that other crates enable.
 #![allow(clippy::result_large_err)]
 
 mod answer;
@@ -58,7 +59,7 @@ mod watches;
 use frame::kubernetes::{KubeAsk, KubeTold};
 use posix::{Kernel, Program};
 
-/// Answers a question about a machine, which changes nothing there.
+/// Answers a read-only query about a machine.
 pub fn ask(kernel: &dyn Kernel, question: KubeAsk) -> KubeTold {
     match question {
         KubeAsk::Server => match kernel.residents().get::<audit::Audit>() {
@@ -69,7 +70,7 @@ pub fn ask(kernel: &dyn Kernel, question: KubeAsk) -> KubeTold {
     }
 }
 
-/// A program of this room.
+/// Looks up one of this crate's programs by name.
 pub fn find(name: &str) -> Option<Program> {
     match name {
         "auger" => Some(|process| Box::pin(auger::auger(process))),

@@ -1,5 +1,5 @@
-//! Lists: revisions, pages, selectors, and the texts of those that come too late
-//! (`storage/cacher`, `apis/meta/internalversion/validation`).
+//! Lists: resource versions, pagination, selectors and expiry errors (`storage/cacher`,
+//! `apis/meta/internalversion/validation`).
 
 use std::rc::Rc;
 
@@ -24,10 +24,10 @@ const CONTINUE_TOO_OLD: &str = "The provided continue parameter is too old to di
     start a new list without the continue parameter, or use the continue token in this response to retrieve the remainder \
     of the results. Continuing with the provided token results in an inconsistent list - objects that were created, \
     modified, or deleted between the time the first chunk was returned and now may show up in the list.";
-/// What a token begins with.
+/// The version field of a continue token.
 const TOKEN_VERSION: &str = "meta.k8s.io/v1";
 
-/// Which objects are meant.
+/// The resource and namespace of a list or watch.
 pub(crate) struct Scope<'s> {
     pub(crate) server: &'s Server,
     pub(crate) resource: &'s Resource,
@@ -67,7 +67,7 @@ impl Selectors {
     }
 }
 
-/// Where a page goes on.
+/// A continue token.
 struct Token {
     revision: i64,
     /// The last key of the page before, below the scope's prefix, and a zero byte.
@@ -112,7 +112,7 @@ fn bad_options(cause: Cause) -> Status {
 }
 
 impl Scope<'_> {
-    /// Without a slash at its end.
+    /// The key prefix, without a trailing slash.
     pub(crate) fn prefix(&self) -> String {
         let namespace = self.namespace.map(|namespace| format!("/{namespace}")).unwrap_or_default();
         format!("{}{}{namespace}", self.server.prefix, self.resource.dir)
@@ -132,7 +132,8 @@ impl Scope<'_> {
         }
     }
 
-    /// Whether lists and watches come from a cache. There is none of events, which are many and seldom read.
+    /// Whether lists and watches use the watch cache. Events do not: they are numerous and seldom
+    /// read.
     pub(crate) fn has_cache(&self) -> bool {
         self.server.etcd.settings.has_cache && self.resource.named.kind != "Event"
     }
@@ -146,7 +147,8 @@ impl Scope<'_> {
         }
     }
 
-    /// What etcd has at a revision, 0 for now; and which revision that is.
+    /// Reads the objects from etcd at a revision (0 for the latest). Also returns etcd's current
+    /// revision.
     pub(crate) async fn stored(&self, revision: i64) -> Result<(Vec<Rc<Stored>>, i64), Failure> {
         let prefix = self.prefix() + "/";
         let range = RangeRequest {
@@ -161,7 +163,7 @@ impl Scope<'_> {
         Ok((answer.kvs.iter().map(stored).collect(), now))
     }
 
-    /// The objects that a request means, with the list's metadata.
+    /// The objects that a request selects, with the list's metadata.
     pub(crate) async fn list(&self, request: &Request) -> Outcome<(Vec<Value>, Value)> {
         let (cache, prefix) = (&self.resource.cache, self.prefix() + "/");
         let selectors = Selectors::read(request, self.resource)?;
@@ -191,7 +193,7 @@ impl Scope<'_> {
             },
         };
         let from = token.map(|token| self.prefix() + &token.start).unwrap_or_default();
-        // A cache that may be old gives all that it has.
+        // With `resourceVersion=0` the cache ignores the limit.
         let limit = request.number("limit")?.filter(|limit| *limit > 0 && !is_any);
         let (mut objects, mut last, mut left) = (Vec::new(), String::new(), 0_u64);
         for stored in all.iter().filter(|it| it.key.starts_with(&prefix) && it.key >= from) {
@@ -232,7 +234,7 @@ impl Scope<'_> {
     }
 }
 
-/// Whether the answer is to be a table, and what its rows hold.
+/// Whether the client asks for a table, and which part of each object its rows include.
 pub(crate) fn wants_table(request: &Request) -> Option<Include> {
     let is_table = request.header("Accept").split(',').next()?.contains("as=Table");
     is_table.then(|| match request.query("includeObject") {

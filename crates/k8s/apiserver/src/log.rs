@@ -1,7 +1,7 @@
-//! The program's log, on standard error: what people look for with `crictl logs`.
+//! The server's log on stderr, as shown by `crictl logs`.
 //!
-//! Lines stand at the places where the real program of this release has them. Only those are written whose matter the
-//! lab has.
+//! Lines cite the same source locations as the real program of this release. Only lines about
+//! features that the lab has are written.
 
 use golang::klog;
 use posix::Process;
@@ -15,8 +15,7 @@ impl Log {
         Log(Some(process.clone()))
     }
 
-    /// `level` is `I`, `W`, `E` or `F`, and `place` a file with its line. A log that nobody can read any more is no
-    /// reason to end.
+    /// `level` is `I`, `W`, `E` or `F`, and `place` is `file:line`. Write errors are ignored.
     pub(crate) async fn line(&self, level: char, place: &str, text: &str) {
         if let Some(process) = &self.0 {
             let line = klog::line(process.kernel.wall_us(), process.proc.pid, level, place, text);

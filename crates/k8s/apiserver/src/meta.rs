@@ -1,4 +1,5 @@
-//! What every object has: names, labels, times, and rules for them (`apimachinery/pkg/api/validation`).
+//! Object metadata: names, labels, timestamps and their validation
+//! (`apimachinery/pkg/api/validation`).
 
 use std::rc::Rc;
 
@@ -12,10 +13,10 @@ use serde_json::{Map, json};
 use crate::answer::Cause;
 use crate::built_in;
 
-/// Letters of random endings: no vowels, so that they say nothing.
+/// The alphabet of random suffixes. It has no vowels, to avoid forming words.
 const RANDOM_LETTERS: &[u8] = b"bcdfghjklmnpqrstvwxz2456789";
 
-/// The metadata of an object, which every object has that comes this far.
+/// An object's metadata, created if missing.
 pub(crate) fn of(object: &mut Value) -> &mut Map<String, Value> {
     if !object["metadata"].is_object() {
         object["metadata"] = json!({});
@@ -32,24 +33,24 @@ pub(crate) fn now(kernel: &Rc<dyn Kernel>) -> String {
     format!("{}Z", &iso8601_ms(kernel.wall_us())[..19])
 }
 
-/// The same so many seconds from now.
+/// The time `seconds` from now.
 pub(crate) fn after(kernel: &Rc<dyn Kernel>, seconds: u64) -> String {
     format!("{}Z", &iso8601_ms(kernel.wall_us() + seconds * 1_000_000)[..19])
 }
 
-/// A new object's.
+/// Generates a UID.
 pub(crate) fn uid(kernel: &Rc<dyn Kernel>) -> String {
     apimachinery::uuid(kernel.random_u64(), kernel.random_u64())
 }
 
-/// Five letters behind a `generateName`.
+/// The random five-character suffix for a `generateName`.
 pub(crate) fn ending(kernel: &Rc<dyn Kernel>) -> String {
     let count = RANDOM_LETTERS.len() as u64;
     let letter = |_| char::from(RANDOM_LETTERS[(kernel.random_u64() % count) as usize]);
     (0..5).map(letter).collect()
 }
 
-/// What is wrong with name, labels and annotations.
+/// Validates the name, labels and annotations.
 pub(crate) fn check(object: &Value) -> Vec<Cause> {
     let mut causes = Vec::new();
     let name = text(object, "name");

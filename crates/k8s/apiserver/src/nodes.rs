@@ -1,7 +1,7 @@
-//! What only a pod's node can answer: logs, and commands in containers. The server passes them on to the kubelet
-//! (`registry/core/pod/rest`, `generic/rest.ProxyHandler`).
+//! Proxies pod logs, exec and attach to the kubelet (`registry/core/pod/rest`,
+//! `generic/rest.ProxyHandler`).
 //!
-//! Left out: `proxy` and `portforward`, which need a network of pods.
+//! Left out: `proxy` and `portforward`, which need a pod network.
 
 use std::rc::Rc;
 
@@ -68,7 +68,7 @@ async fn place(
         }
     };
     let Some(node_name) = pod["spec"]["nodeName"].as_str().filter(|name| !name.is_empty()) else {
-        // There is nothing to be read yet, which is no error.
+        // The pod has not been scheduled yet.
         return Err(bad_request(format!("pod {name} does not have a host assigned")));
     };
     let node = object("nodes", None, node_name).await?;
@@ -92,7 +92,7 @@ async fn place(
     Ok((format!("{address}:{port}"), path))
 }
 
-/// Asks the kubelet, and passes on what both sides say.
+/// Forwards the request to the kubelet and relays data in both directions.
 pub(crate) async fn serve(
     server: &Rc<Server>,
     caller: &dyn Caller,
@@ -170,7 +170,7 @@ enum Step {
     Gone,
 }
 
-/// As the real one says what it does not know better.
+/// A 500 without a reason, as upstream returns for unclassified errors.
 fn internal_about(text: &str) -> Status {
     Status::new(500, "", text)
 }

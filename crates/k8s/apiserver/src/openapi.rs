@@ -1,7 +1,7 @@
-//! What the server says of its kinds' fields: OpenAPI v3, a document for each version of a group (`kube-openapi`).
+//! Serves OpenAPI v3, one document per group version (`kube-openapi`).
 //!
-//! Built-in types come from the table of types, with descriptions only where a real server's were recorded. Left out: operations' parameters and answers,
-//! and the older documents of `/openapi/v2`.
+//! Built-in types come from the type table, with descriptions only where a real server's were
+//! recorded. Left out: operation parameters and responses, and `/openapi/v2`.
 
 use apimachinery::Value;
 use apimachinery::kinds::{self, Shape, Type};
@@ -10,7 +10,7 @@ use serde_json::{Map, json};
 use crate::registry::Resource;
 use crate::serve::Server;
 
-/// What stands before a type's name in references.
+/// The prefix of type names in references.
 const TYPES: &str = "io.k8s.types.";
 const API_VERSION: &str = "APIVersion defines the versioned schema of this representation of an object. Servers should \
     convert recognized schemas to the latest internal value, and may reject unrecognized values. More info: \
@@ -140,7 +140,7 @@ fn refer(shape: &Shape, schemas: &mut Map<String, Value>) -> Value {
             let of = of.get();
             let name = format!("{TYPES}{}", of.name);
             if !schemas.contains_key(&name) {
-                // Types may hold themselves.
+                // Insert a placeholder first, since types may be recursive.
                 schemas.insert(name.clone(), Value::Null);
                 let schema = of_type(of, schemas);
                 schemas.insert(name, schema);

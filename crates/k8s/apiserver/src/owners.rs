@@ -1,9 +1,10 @@
-//! Which parts of an object can have owners of their own, as `structured-merge-diff` knows from the types.
+//! Determines which parts of an object can be owned separately, as `structured-merge-diff` derives
+//! from the types.
 //!
-//! A value is seen as a tree whose names are those of `fieldsV1`: `f:spec`, `k:{"name":"web"}` for an item of a list
-//! that has keys, `v:"x"` for a value of a set. What has one owner alone is a leaf. The table is what
-//! `client-go/applyconfigurations/internal` says of the types in use. Left out: the same for custom resources, whose
-//! lists are leaves.
+//! A value is viewed as a tree with the names of `fieldsV1`: `f:spec`, `k:{"name":"web"}` for an
+//! item of a keyed list, `v:"x"` for a member of a set. Atomic values are leaves. The table is
+//! taken from `client-go/applyconfigurations/internal` for the types in use. Left out: list types
+//! of custom resources, whose lists are atomic.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -12,7 +13,7 @@ use apimachinery::Value;
 use apimachinery::kinds::{Field, Shape, Type};
 use serde_json::{Map, json};
 
-/// Type, then fields with the keys of their items; `=` is a set, and `!` a map that is one value.
+/// A type, then its list fields with their keys. `=` marks a set, and `!` an atomic map.
 const KEYED: &str = "\
 APIServiceStatus conditions:type
 CSIDriverSpec volumeLifecycleModes:=
@@ -65,7 +66,7 @@ ValidatingWebhook matchConditions:name
 ValidatingWebhookConfiguration webhooks:name
 VolumeMount bindMountOptions:=";
 
-/// Types that are one value.
+/// Atomic types.
 const WHOLE: &str = "\
 ConfigMapKeySelector CrossVersionObjectReference EndpointAddress EndpointPort EvictionResponder
 FileKeySelector LabelSelector LocalObjectReference MatchResources NamedRuleWithOperations NodeSelector
@@ -73,7 +74,7 @@ NodeSelectorTerm ObjectFieldSelector ObjectReference OwnerReference ParamKind Pa
 RoleRef ScopeSelector SecretKeySelector SecretReference ServiceBackendPort Subject TopologySelectorTerm
 TypedLocalObjectReference Variable";
 
-/// What a list's items are told apart by, of the field of a type.
+/// The merge rule of a type's field: its list keys, `=` or `!`.
 fn rule(of: &Type, field: &str) -> Option<&'static str> {
     static RULES: LazyLock<BTreeMap<(&str, &str), &str>> = LazyLock::new(|| {
         let fields = |line: &'static str| {
@@ -103,7 +104,7 @@ pub(crate) fn key(item: &Value, keys: impl Iterator<Item = &'static str>) -> Val
     keys.filter_map(value).collect::<Map<_, _>>().into()
 }
 
-/// An object of that type as a tree of what can be owned.
+/// An object of that type as a tree of ownable fields.
 pub(crate) fn seen(value: &Value, of: Option<&'static Type>) -> Value {
     let Some(fields) = value.as_object() else { return value.clone() };
     if of.is_some_and(|of| WHOLE.split_ascii_whitespace().any(|name| name == of.name)) {
@@ -144,12 +145,12 @@ fn seen_field(value: &Value, field: &Field, shape: &Shape, rule: Option<&'static
     }
 }
 
-/// What is no tree: an object as the only item of a list.
+/// Makes a value atomic. An object is wrapped in a list so that it is not traversed.
 fn leaf(value: &Value) -> Value {
     if value.is_object() { json!([value]) } else { value.clone() }
 }
 
-/// The item of a real object that a name of the tree means.
+/// The index of the list item that a `k:` or `v:` name refers to.
 pub(crate) fn find(items: &[Value], name: &str) -> Option<usize> {
     let (kind, text) = name.split_at_checked(2)?;
     let wanted: Value = serde_json::from_str(text).ok()?;
@@ -194,7 +195,7 @@ mod tests {
     }
 
     #[test]
-    fn items_of_a_list_have_owners_of_their_own() {
+    fn keyed_list_items_are_owned_separately() {
         let pod = |containers: Value| json!({ "apiVersion": "v1", "kind": "Pod", "metadata": { "name": "p" }, "spec": { "containers": containers } });
         let web = pod(json!([{ "name": "web", "image": "nginx" }]));
         let bare = json!({ "metadata": {} });

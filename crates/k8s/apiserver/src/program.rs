@@ -1,6 +1,7 @@
-//! The programs: from flags and files to a port, and whoever calls there (`cmd/kube-apiserver/app/server.go`).
+//! The server's entry points: reads flags and files, listens, and serves
+//! (`cmd/kube-apiserver/app/server.go`).
 //!
-//! What can go wrong goes wrong in the real one's order and words: flags, the port, files, and etcd last.
+//! Startup errors have upstream's wording and order: flags, the port, files, and etcd last.
 
 use std::rc::Rc;
 
@@ -23,7 +24,7 @@ use crate::{bootstrap, definitions};
 
 const RELOAD_US: u64 = 60_000_000;
 
-/// Ends the server's work with the program, however that ends.
+/// Stops the server's tasks however the program exits.
 struct Running(Rc<Server>);
 
 impl Drop for Running {
@@ -94,11 +95,11 @@ async fn run(process: Process, has_all: bool) -> ToolResult {
     server.registry.add(own);
     if has_all {
         let others = builtin().iter().filter(|it| it.kind != "CustomResourceDefinition");
-        // The second form of events is another view of the first.
+        // `events.k8s.io` is only another view of core events.
         let others = others.filter(|it| it.group != "events.k8s.io");
         let others = others.filter_map(|it| Resource::built_in(&server.prefix, it));
         others.for_each(|resource| server.registry.add(resource));
-        // What is created is looked up in them (`NamespaceLifecycle`).
+        // Every create looks up its namespace (`NamespaceLifecycle`).
         if let Some(namespaces) = server.registry.get("", "v1", "namespaces") {
             server.follow(&namespaces);
         }
@@ -131,7 +132,7 @@ async fn run(process: Process, has_all: bool) -> ToolResult {
     }
 }
 
-/// Whose certificates and headers this server believes, for those who extend it and are to do the same.
+/// The client CAs and proxy headers that this server trusts, published for extension API servers.
 fn trusted(process: &Process, flags: &Flags) -> Value {
     let mut trusted = json!({});
     for name in ["client-ca-file", "requestheader-client-ca-file"] {
@@ -156,7 +157,7 @@ fn trusted(process: &Process, flags: &Flags) -> Value {
     trusted
 }
 
-/// The last line of a program that cannot begin.
+/// Logs a startup failure and exits with status 1.
 async fn failed(process: &Process, why: &str) -> ToolResult {
     let (wall_us, pid) = (process.kernel.wall_us(), process.proc.pid);
     process.err(golang::klog::command_failed(wall_us, pid, why)).await?;
@@ -168,7 +169,7 @@ fn read(process: &Process, name: &str) -> Result<Vec<u8>, String> {
     bytes.map_err(|why| format!("open {name}: {}", why.to_lowercase()))
 }
 
-/// What the door is made of.
+/// Reads the listener's TLS files.
 fn material(process: &Process, flags: &Flags) -> Result<Material, String> {
     let (certificate, key) = (flags.text("tls-cert-file"), flags.text("tls-private-key-file"));
     let own = match (certificate, key) {
@@ -180,7 +181,7 @@ fn material(process: &Process, flags: &Flags) -> Result<Material, String> {
     Ok(Material { own, client_ca, client_ca_name: authority.into() })
 }
 
-/// What gives out the tokens of service accounts.
+/// The signer of service account tokens.
 fn signer(process: &Process, flags: &Flags) -> Result<Signer, String> {
     let (name, issuer) =
         (flags.text("service-account-signing-key-file"), flags.text("service-account-issuer"));
@@ -194,7 +195,7 @@ fn signer(process: &Process, flags: &Flags) -> Result<Signer, String> {
     Ok(Signer::new(key, issuer))
 }
 
-/// How values are encrypted.
+/// Loads the configuration for encryption at rest.
 fn vault(process: &Process, flags: &Flags) -> Result<Vault, String> {
     let name = flags.text("encryption-provider-config");
     if name.is_empty() {
@@ -208,7 +209,8 @@ fn vault(process: &Process, flags: &Flags) -> Result<Vault, String> {
     Vault::new(&flags.prefix(), name, &String::from_utf8_lossy(&text))
 }
 
-/// Looks at the encryption's file each minute, and goes on with the old one while the new one is wrong.
+/// Reloads the encryption configuration every minute, keeping the old one while the file is
+/// invalid.
 async fn reload(server: Rc<Server>, process: Process, flags: Flags, log: Log) {
     loop {
         server.kernel.sleep_us(RELOAD_US).await;
@@ -224,7 +226,8 @@ async fn reload(server: Rc<Server>, process: Process, flags: Flags, log: Log) {
     }
 }
 
-/// The clients of etcd, once the first has a connection. Without one the program ends, as klog's `Fatal` ends it.
+/// Creates the etcd clients and waits for the main one to connect. On failure the program exits as
+/// with klog's `Fatal`.
 async fn connect(process: &Process, flags: &Flags, vault: Vault, log: &Log) -> Result<Etcd, Exit> {
     let connected = match etcd_tls(process, flags) {
         Err(why) => Err(why),
@@ -259,8 +262,8 @@ async fn connect(process: &Process, flags: &Flags, vault: Vault, log: &Log) -> R
     }
 }
 
-/// Clients for resources with servers of their own, by the beginning of their keys. Resources with the same servers
-/// share one.
+/// The clients for `--etcd-servers-overrides`, by key prefix. Resources with the same servers share
+/// one.
 fn others(flags: &Flags, new: impl Fn(&[String]) -> Client) -> Vec<(String, Rc<Client>)> {
     let mut known: Vec<(Vec<String>, Rc<Client>)> = Vec::new();
     let mut others = Vec::new();

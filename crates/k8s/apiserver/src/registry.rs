@@ -19,12 +19,12 @@ pub(crate) struct Column {
     /// `string`, `integer`, `date`, ...
     pub(crate) kind: String,
     pub(crate) path: String,
-    /// Shown only by `-o wide` from 1 on.
+    /// Columns with priority 1 or more are shown only by `-o wide`.
     pub(crate) priority: i64,
     pub(crate) description: String,
 }
 
-/// Where a custom resource has what `Scale` shows.
+/// The paths of the fields behind the `scale` subresource.
 #[derive(Clone, Debug)]
 pub(crate) struct ScalePaths {
     pub(crate) wanted: String,
@@ -52,18 +52,18 @@ pub(crate) struct Resource {
     /// Of custom resources; null for the others.
     pub(crate) schema: Value,
     pub(crate) cache: Rc<Cache>,
-    /// `generation` of its definition.
+    /// The `generation` of its CRD.
     pub(crate) generation: i64,
 }
 
 impl Resource {
-    /// A built-in one, if anything is kept of it, or somebody sees to it.
+    /// A built-in resource, if it is stored or has a dedicated handler.
     pub(crate) fn built_in(prefix: &str, of: &resources::Resource) -> Option<Resource> {
         let is_served = !of.directory.is_empty() || of.kind == "ComponentStatus";
         is_served.then(|| Resource::known(prefix, of))
     }
 
-    /// A built-in one as discovery tells it.
+    /// A built-in resource as listed in discovery.
     pub(crate) fn known(prefix: &str, of: &resources::Resource) -> Resource {
         let dir = match of.directory.is_empty() {
             true => String::new(),
@@ -99,7 +99,7 @@ impl Resource {
         }
     }
 
-    /// `Scale` is no resource of its own, but has columns like one.
+    /// `Scale` is only a subresource, but has table columns like a resource.
     pub(crate) fn of_scales() -> Resource {
         let column = |name: &str, kind: &str, path: &str| Column {
             name: name.into(),
@@ -147,7 +147,7 @@ impl Resource {
         group_version(&self.named.group, &self.version)
     }
 
-    /// Its cells are computed, and are found at no path.
+    /// Whether its table cells come from `printers` rather than JSONPaths.
     pub(crate) fn is_printed(&self) -> bool {
         self.form == Form::BuiltIn && !self.is_definition()
     }
@@ -178,7 +178,7 @@ impl Registry {
         self.0.borrow().get(&(group.into(), version.into(), plural.into())).cloned()
     }
 
-    /// All versions of one.
+    /// All versions of a resource.
     pub(crate) fn versions(&self, group: &str, plural: &str) -> Vec<Rc<Resource>> {
         self.all()
             .into_iter()

@@ -1,4 +1,4 @@
-//! What a request asks for: its path as `RequestInfo` reads it, and its query.
+//! Parses a request's path, as `RequestInfo` does, and its query.
 
 use apimachinery::Value;
 use apimachinery::kinds::typed_part;
@@ -9,11 +9,11 @@ use proto::http::{self, header};
 use crate::answer::{Outcome, bad_request, unfit};
 use crate::authz::User;
 
-/// A request, taken apart.
+/// A parsed request.
 pub(crate) struct Request {
     pub(crate) method: String,
     pub(crate) path: String,
-    /// Who asks; nobody for what the server asks of itself.
+    /// The requesting user; empty for internal requests.
     pub(crate) user: User,
     query: Vec<(String, String)>,
     message: http::Request,
@@ -42,7 +42,7 @@ impl Request {
         Request { method, path, user: User::default(), query, message }
     }
 
-    /// The same by the same user, at another path.
+    /// A copy of this request with another path and body.
     pub(crate) fn sent_to(&self, path: &str, body: Vec<u8>) -> Request {
         let mut message = self.message.clone();
         let query = self.raw_query();
@@ -51,7 +51,7 @@ impl Request {
         Request { user: self.user.clone(), ..Request::new(message) }
     }
 
-    /// What the server asks of itself.
+    /// An internal request.
     pub(crate) fn own() -> Request {
         let headers = vec![http::Header::new("User-Agent", "kube-apiserver")];
         Request::new(http::Request { method: "POST".into(), headers, ..http::Request::default() })
@@ -63,7 +63,7 @@ impl Request {
         found.map(|(_, value)| value.as_str()).filter(|value| !value.is_empty())
     }
 
-    /// All of it, as it came.
+    /// The unparsed query string.
     pub(crate) fn raw_query(&self) -> &str {
         self.message.target.split_once('?').map_or("", |(_, query)| query)
     }
@@ -81,7 +81,7 @@ impl Request {
         header(&self.message.headers, name).unwrap_or_default()
     }
 
-    /// All values of a header that may stand there several times.
+    /// All values of a repeated header.
     pub(crate) fn headers(&self, name: &str) -> impl Iterator<Item = &str> {
         let own = self.message.headers.iter().filter(move |it| it.name.eq_ignore_ascii_case(name));
         own.map(|header| header.value.as_str())
@@ -101,30 +101,30 @@ impl Request {
         })
     }
 
-    /// The same where it is no object to be stored, but must fit one of Kubernetes' types all the same.
+    /// The body as JSON, checked against a type that is not stored, such as `Binding`.
     pub(crate) fn json_as(&self, kind: &str) -> Outcome<Value> {
         let body = self.json()?;
         typed_part(kind, &body).map_err(|why| unfit(kind, "v1", &why))?;
         Ok(body)
     }
 
-    /// Nothing is kept of what it would do.
+    /// Whether this is a dry run.
     pub(crate) fn is_dry(&self) -> bool {
         self.query("dryRun").is_some()
     }
 
-    /// The program that asks, by its own words.
+    /// The client's program name, from its user agent.
     pub(crate) fn program(&self) -> &str {
         self.header("User-Agent").split(['/', ' ']).next().unwrap_or_default()
     }
 
-    /// The part of that program that asks, such as `replicaset-controller`; empty where it names none.
+    /// The client's component, such as `replicaset-controller`; empty if it names none.
     pub(crate) fn part(&self) -> &str {
         let build = self.header("User-Agent").split_once(" kubernetes/").map_or("", |it| it.1);
         build.split_once('/').map_or("", |it| it.1)
     }
 
-    /// Whoever writes, for `managedFields`.
+    /// The field manager, for `managedFields`.
     pub(crate) fn manager(&self) -> String {
         let program = if self.program().is_empty() { "unknown" } else { self.program() };
         self.query("fieldManager").unwrap_or(program).to_string()
@@ -149,7 +149,7 @@ impl Request {
         };
         let rest: Vec<String> = parts.collect();
         let at = |index: usize| rest.get(index).cloned();
-        // A namespace's own subresources are no resources in it.
+        // `status` and `finalize` are subresources of the namespace, not resources inside it.
         let is_inside = rest.len() > 2
             && rest[0] == "namespaces"
             && !(rest.len() == 3 && ["status", "finalize"].contains(&rest[2].as_str()));

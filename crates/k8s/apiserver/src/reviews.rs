@@ -1,7 +1,7 @@
-//! Questions about people that are asked as objects and stored nowhere: `SelfSubjectAccessReview`,
-//! `SubjectAccessReview` and `SelfSubjectReview` (`registry/authorization`, `registry/authentication`).
+//! Review requests, which are not stored: `SelfSubjectAccessReview`, `SubjectAccessReview` and
+//! `SelfSubjectReview` (`registry/authorization`, `registry/authentication`).
 //!
-//! Left out: the list of all that somebody may (`kubectl auth can-i --list`).
+//! Left out: listing a user's permissions (`kubectl auth can-i --list`).
 
 use std::rc::Rc;
 

@@ -1,8 +1,8 @@
-//! The schema of a custom resource: defaults, unknown fields, and what is wrong with a value, with the texts of
-//! `kube-openapi/pkg/validation` as the API server passes them on.
+//! Defaulting, pruning and validation of custom resources, with the messages of
+//! `kube-openapi/pkg/validation` as the API server returns them.
 //!
-//! A schema is the JSON of `openAPIV3Schema` itself. Left out: CEL rules (`x-kubernetes-validations`), formats,
-//! `not` and the combinations `allOf`, `anyOf`, `oneOf`.
+//! A schema is the JSON of `openAPIV3Schema` itself. Left out: CEL rules
+//! (`x-kubernetes-validations`), formats, `not` and the combinations `allOf`, `anyOf`, `oneOf`.
 
 use std::cmp::Ordering;
 
@@ -12,10 +12,10 @@ use regex_lite::Regex;
 
 use crate::answer::Cause;
 
-/// Fields that any object has, whatever its schema says.
+/// Fields that every object has, regardless of its schema.
 const OF_EVERY_OBJECT: [&str; 3] = ["apiVersion", "kind", "metadata"];
 
-/// Fills in defaults, of objects that are there.
+/// Fills in defaults inside the objects that are present.
 pub(crate) fn fill(value: &mut Value, schema: &Value) {
     match value {
         Value::Object(fields) => {
@@ -44,7 +44,7 @@ fn nullable(schema: &Value) -> bool {
     schema["nullable"] == true
 }
 
-/// Takes away what the schema does not know, and tells where that was.
+/// Removes fields that are not in the schema and returns their paths.
 pub(crate) fn prune(value: &mut Value, schema: &Value) -> Vec<String> {
     let mut unknown = Vec::new();
     prune_below(value, schema, "", &mut unknown);
@@ -87,7 +87,7 @@ pub(crate) fn child(path: &str, name: &str) -> String {
     if path.is_empty() { name.into() } else { format!("{path}.{name}") }
 }
 
-/// What is wrong with a value.
+/// Validates a value.
 pub(crate) fn check(value: &Value, schema: &Value) -> Vec<Cause> {
     let mut causes = Vec::new();
     check_below(value, schema, "", &mut causes);
@@ -101,7 +101,7 @@ fn check_below(value: &Value, schema: &Value, path: &str, causes: &mut Vec<Cause
     let wanted = schema["type"].as_str().unwrap_or_default();
     let is_either = schema["x-kubernetes-int-or-string"] == true;
     if !is_either && !has_type(value, wanted) {
-        // A value of another type is told by that type's name.
+        // A type error shows the value's type instead of the value.
         let given = quote(type_of(value).as_bytes());
         let why = format!("{} in body must be of type {wanted}: {given}", path);
         causes
@@ -277,7 +277,7 @@ mod tests {
     }
 
     #[test]
-    fn defaults_are_for_objects_that_are_there() {
+    fn defaults_apply_only_inside_present_objects() {
         let mut object = json!({ "kind": "Oven" });
         fill(&mut object, &oven());
         assert_eq!(object, json!({ "kind": "Oven" }));
@@ -287,7 +287,7 @@ mod tests {
     }
 
     #[test]
-    fn unknown_fields_go_and_are_named() {
+    fn unknown_fields_are_pruned_and_reported() {
         let mut object =
             json!({ "metadata": { "x": 1 }, "spec": { "heat": 80, "colour": "red" }, "extra": 1 });
         assert_eq!(prune(&mut object, &oven()), ["extra", "spec.colour"]);
@@ -295,7 +295,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_is_said_as_the_api_server_says_it() {
+    fn validation_errors_match_the_api_server() {
         let heat = |why: &str| vec![("spec.heat".to_string(), why.to_string())];
         let type_text =
             r#"Invalid value: "string": spec.heat in body must be of type integer: "string""#;

@@ -1,4 +1,4 @@
-//! Paths: what the server tells of itself, and the way from a request to its verb (`endpoints/installer.go`).
+//! Discovery, and routing from a request to its verb (`endpoints/installer.go`).
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -36,7 +36,7 @@ use crate::table::{list_table, table};
 use crate::tokens::{self, Signer};
 use crate::{authn, components, events, left_out, reviews};
 
-/// What an API server is made of.
+/// The state of an API server.
 pub(crate) struct Server {
     pub(crate) kernel: Rc<dyn Kernel>,
     pub(crate) etcd: Etcd,
@@ -44,7 +44,7 @@ pub(crate) struct Server {
     pub(crate) prefix: String,
     pub(crate) registry: Registry,
     pub(crate) health: Health,
-    /// How it is decided who may do what.
+    /// The authorization modes.
     pub(crate) modes: RefCell<Vec<Mode>>,
     /// Gives out the tokens of service accounts.
     pub(crate) signer: Signer,
@@ -76,7 +76,7 @@ impl Server {
         })
     }
 
-    /// Work that ends with the server at the latest.
+    /// Spawns a task that is cancelled when the server stops.
     pub(crate) fn spawn(&self, work: impl Future<Output = ()> + 'static) {
         let executor = self.kernel.executor();
         let mut tasks = self.tasks.borrow_mut();
@@ -84,7 +84,7 @@ impl Server {
         tasks.push(self.kernel.spawn(work));
     }
 
-    /// Begins to watch a resource, once somebody wants to know.
+    /// Starts a resource's watch cache on first use.
     pub(crate) fn follow(self: &Rc<Self>, resource: &Resource) {
         if resource.cache.is_new() {
             let (cache, server) = (resource.cache.clone(), self.clone());
@@ -92,20 +92,20 @@ impl Server {
         }
     }
 
-    /// Ends all of it; whoever still waits for an answer gets none.
+    /// Cancels all tasks. Pending requests get no response.
     pub(crate) fn end(&self) {
         let tasks = self.tasks.take();
         tasks.into_iter().for_each(|task| self.kernel.executor().kill(task));
     }
 }
 
-/// The head of an answer in pieces.
+/// The head of a streamed response.
 pub(crate) fn head(status: u32) -> Bytes {
     let headers = vec![Header::new("Content-Type", "application/json")];
     Response { status, headers, body: Bytes::new() }.encode_to_vec().into()
 }
 
-/// Serves one caller who has come in.
+/// Serves one call that has passed the TLS layer.
 pub(crate) async fn serve(server: Rc<Server>, caller: Box<dyn Caller>, entry: Entry) {
     if caller.method() != http::METHOD {
         let text = format!("{} is not served here", caller.method());
@@ -180,7 +180,7 @@ async fn answer(server: &Rc<Server>, request: &Request) -> Response {
     let Some(mut target) = request.target() else {
         return text_body(404, "404 page not found\n");
     };
-    // A binding is one of the pod that it names.
+    // Treat a `Binding` as the `binding` subresource of the pod it names.
     if (target.group.as_str(), target.plural.as_str()) == ("", "bindings")
         && let Ok(binding) = request.json()
     {
@@ -213,7 +213,7 @@ async fn answer(server: &Rc<Server>, request: &Request) -> Response {
     }
 }
 
-/// Kinds that have had their time, and what their users are told.
+/// Deprecated kinds and their warnings.
 const DEPRECATED: [(&str, &str); 2] = [
     ("ComponentStatus", "v1 ComponentStatus is deprecated in v1.19+"),
     ("Endpoints", "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice"),
@@ -247,7 +247,7 @@ async fn of_resource(
     if !is_served {
         return Err(nothing_there());
     }
-    // An approval is a status that others may write.
+    // An approval is a status update with separate permissions.
     let subresource = if subresource == "approval" { "status" } else { subresource };
     let place = |name| Place { server, resource, namespace, name, subresource };
     let (status, object, mut warnings) = match (request.method.as_str(), target.name.as_deref()) {
@@ -320,7 +320,7 @@ async fn of_resource(
     Ok((status, shown(server, request, resource, object), warnings))
 }
 
-/// The revision that a list must not be older than, if there is none yet.
+/// The requested minimum revision of a list, if it is in the future.
 fn still_to_come(request: &Request, meta: &Value) -> Option<u64> {
     let wanted = request.query("resourceVersion")?.parse::<u64>().ok()?;
     let now = meta["resourceVersion"].as_str()?.parse::<u64>().ok()?;
@@ -328,7 +328,8 @@ fn still_to_come(request: &Request, meta: &Value) -> Option<u64> {
     (waits && wanted > now).then_some(wanted)
 }
 
-/// Nobody has written so much: whoever asks waits in vain (`storage/cacher`). Left out: that it comes meanwhile.
+/// Waits and times out for a revision that is in the future (`storage/cacher`). Left out:
+/// succeeding if the revision is reached during the wait.
 async fn late(server: &Server, request: &Request, wanted: u64, meta: &Value) -> Outcome<Answer> {
     let asked = request.query("timeout").and_then(|text| golang::duration::parse_ns(text).ok());
     let patience_us = asked.and_then(|ns| u64::try_from(ns / 1_000).ok()).unwrap_or(u64::MAX);
@@ -338,7 +339,7 @@ async fn late(server: &Server, request: &Request, wanted: u64, meta: &Value) -> 
     if patience_us >= PATIENCE_US {
         return Err(Status::new(504, "Timeout", text));
     }
-    // This one does not say what it is, and no client understands it.
+    // This response has no `kind`, so clients cannot decode it as a Status.
     let text = "Timeout: request did not complete within the allotted timeout";
     let status = Object::new()
         .raw("metadata", "{}")
@@ -375,7 +376,7 @@ pub(crate) fn shown(
     }
 }
 
-/// A usual deletion names no code.
+/// The status of an ordinary deletion has no code.
 fn success_text(object: &Value) -> String {
     let code = object["code"].as_u64().and_then(|code| code.try_into().ok()).unwrap_or(0);
     status_text(&Status { details: object.get("details").cloned(), ..Status::new(code, "", "") })
@@ -417,7 +418,7 @@ pub(crate) fn listed(
     }
 }
 
-/// What the server tells of itself.
+/// Serves the version and discovery endpoints.
 fn own(server: &Server, request: &Request) -> Option<Response> {
     let parts: Vec<&str> = request.path.trim_matches('/').split('/').collect();
     let body = match parts[..] {
@@ -453,7 +454,7 @@ fn own(server: &Server, request: &Request) -> Option<Response> {
     Some(json_body(200, body))
 }
 
-/// All that discovery tells: what is stored, and what is asked and forgotten.
+/// All resources in discovery, including those that are not stored.
 fn known(server: &Server) -> Vec<Rc<Resource>> {
     let mut all = server.registry.all();
     if !server.registry.versions("", "pods").is_empty() {
@@ -519,7 +520,7 @@ fn group(name: &str, versions: &[String], is_alone: bool) -> String {
         .end()
 }
 
-/// A resource and its subresources, as discovery tells them.
+/// The discovery entries of a resource and its subresources.
 fn told(resource: &Resource) -> Vec<String> {
     let Resource { named, .. } = resource;
     let strings = |texts: &[&str]| array(texts.iter().map(|text| string(text)).collect());
@@ -530,7 +531,7 @@ fn told(resource: &Resource) -> Vec<String> {
         (_, true) => &["create"],
         _ => &all,
     };
-    // What is not stored has no version there.
+    // A resource that is not stored has no storage version hash.
     let version = match resource.dir.is_empty() {
         true => String::new(),
         false => proto::base64::encode_padded(&storage_version(resource).to_be_bytes()),

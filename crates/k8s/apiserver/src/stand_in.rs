@@ -1,5 +1,6 @@
-//! A server for recordings of kubectl alone: it tells which kinds exist and keeps objects as they are given, without
-//! etcd, defaults, rules or controllers. `POST /world` puts the objects of a list into it, status included.
+//! A stub server for recorded kubectl sessions. It serves discovery and stores objects as given,
+//! without etcd, defaults, validation or controllers. `POST /world` loads the objects of a list,
+//! including their status.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -42,7 +43,7 @@ pub(crate) async fn stand_in(process: Process) -> ToolResult {
 
 async fn serve(world: &World, caller: Box<dyn Caller>) {
     if caller.method() != http::METHOD {
-        // A handshake, for one: there are no certificates here yet.
+        // For example a TLS handshake; this server has no certificates.
         let text = format!("{} is not served here", caller.method());
         return caller.end(Err(Status::new(Code::Unimplemented, text)));
     }
@@ -100,7 +101,7 @@ impl World {
         }
     }
 
-    /// Its path is its key.
+    /// Stores an object under its URL path.
     fn put(&self, mut object: Value) -> Value {
         let text = |value: &Value| value.as_str().unwrap_or_default().to_string();
         let resource = of_kind(&text(&object["apiVersion"]), &text(&object["kind"]));

@@ -15,7 +15,7 @@ use proto::mvccpb::KeyValue;
 use crate::etcd::{Etcd, Failure, operation};
 use crate::vault::{Opened, Vault};
 
-/// How objects of a resource are kept.
+/// The storage encoding of a resource.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Form {
     /// As the built-in kinds are: mostly in protobuf.
@@ -25,14 +25,14 @@ pub(crate) enum Form {
     Custom,
 }
 
-/// A value of a key, as an object if it is one.
+/// A stored value, decoded if possible.
 #[derive(Debug)]
 pub(crate) struct Stored {
     pub(crate) key: String,
     pub(crate) revision: i64,
     /// With its `resourceVersion`; or why it cannot be read.
     pub(crate) object: Result<Value, String>,
-    /// Even the same object would be encrypted in another way now.
+    /// The value should be re-encrypted with the current key, even if the object is unchanged.
     pub(crate) is_stale: bool,
     text: OnceCell<String>,
 }
@@ -58,12 +58,12 @@ impl Stored {
         Stored { key, revision, object, is_stale, text: OnceCell::new() }
     }
 
-    /// The object in JSON, written once for all who watch it; empty if it cannot be read.
+    /// The object as JSON, serialised once for all watchers; empty if it cannot be read.
     pub(crate) fn text(&self) -> &str {
         self.text.get_or_init(|| self.object.as_ref().map(json::compact).unwrap_or_default())
     }
 
-    /// What the real one says of a value that it cannot read.
+    /// Upstream's error for an unreadable value.
     pub(crate) fn damage(key: &str, why: &str) -> String {
         format!(
             "StorageError: corrupt object, Code: 7, Key: {key}, ResourceVersion: 0, AdditionalErrorMsg: {why}"
@@ -71,7 +71,7 @@ impl Stored {
     }
 }
 
-/// The revision is no part of the value: whoever reads it adds it.
+/// Sets `resourceVersion`, which is not part of the stored value.
 pub(crate) fn with_revision(mut object: Value, revision: i64) -> Value {
     if let Some(meta) = object.get_mut("metadata").and_then(Value::as_object_mut) {
         meta.insert("resourceVersion".into(), revision.to_string().into());
@@ -79,7 +79,7 @@ pub(crate) fn with_revision(mut object: Value, revision: i64) -> Value {
     object
 }
 
-/// The bytes that are kept of an object.
+/// Encodes an object for storage.
 pub(crate) fn bytes_of(etcd: &Etcd, object: &Value) -> Result<Bytes, String> {
     let bytes = match etcd.settings.keeps_json {
         true => protobuf::encode_json(object),
@@ -88,11 +88,11 @@ pub(crate) fn bytes_of(etcd: &Etcd, object: &Value) -> Result<Bytes, String> {
     bytes.map(Bytes::from)
 }
 
-/// How a write with a condition has ended.
+/// The result of a conditional write.
 pub(crate) enum Written {
     /// At that revision.
     Done(i64),
-    /// The key has changed; what is there now.
+    /// The key has changed; holds its current value.
     Changed(Option<KeyValue>),
 }
 
@@ -116,7 +116,7 @@ async fn conditional(
     revision: i64,
     then: Request,
 ) -> Result<Written, Failure> {
-    // Nothing to read where there was to be nothing.
+    // A failed create does not need the existing value.
     let otherwise = (revision != 0).then(|| operation(Request::RequestRange(read(key))));
     let txn = TxnRequest {
         compare: vec![unchanged_since(key, revision)],
@@ -134,7 +134,7 @@ async fn conditional(
     Ok(Written::Changed(there))
 }
 
-/// Puts an object in place of what had that revision; 0 for nothing.
+/// Writes an object if the key's mod revision equals `revision` (0 to create).
 pub(crate) async fn put(
     etcd: &Etcd,
     key: &str,

@@ -11,7 +11,7 @@ use serde_json::{Map, json};
 use crate::registry::{Column, Resource};
 use crate::{definitions, printers};
 
-/// What a row holds of its object.
+/// The part of its object that a row includes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Include {
     Metadata,
@@ -30,7 +30,7 @@ pub(crate) fn table(
     made(resource, objects, meta, include, kernel, false)
 }
 
-/// The table of a list. Some rows say what only a list can tell.
+/// The table of a list. Some cells depend on the whole list, such as the default StorageClass.
 pub(crate) fn list_table(
     resource: &Resource,
     objects: &[Value],
@@ -115,7 +115,7 @@ fn cell(object: &Value, column: &Column, now_s: i64) -> Value {
     }
 }
 
-/// What stands at a path such as `.spec.replicas` or `.status.conditions[0].type`; null for nothing.
+/// The value at a path such as `.spec.replicas` or `.status.conditions[0].type`; null if missing.
 pub(crate) fn at<'v>(object: &'v Value, path: &str) -> &'v Value {
     let mut value = object;
     for step in steps(path) {
@@ -127,7 +127,7 @@ pub(crate) fn at<'v>(object: &'v Value, path: &str) -> &'v Value {
     value
 }
 
-/// Puts a value there, and what has to be around it.
+/// Sets the value at a path, creating parent objects as needed.
 pub(crate) fn put_at(object: &mut Value, path: &str, new: Value) {
     let mut value = object;
     for step in steps(path) {

@@ -1,8 +1,8 @@
-//! Tokens of service accounts: who gets one, and whose one is (`registry/core/serviceaccount/storage/token.go`,
+//! Issues and verifies service account tokens (`registry/core/serviceaccount/storage/token.go`,
 //! `pkg/serviceaccount/jwt.go`).
 //!
-//! They are signed by the key of `--service-account-signing-key-file`, or by one that lives as long as the server. Left
-//! out: audiences, other issuers, and the secrets that were tokens once.
+//! Tokens are signed with `--service-account-signing-key-file`, or with a key generated at startup.
+//! Left out: audiences, other issuers, and legacy token Secrets.
 
 use std::rc::Rc;
 
@@ -22,7 +22,7 @@ const HOUR_S: u64 = 3_600;
 const SHORTEST_S: u64 = 600;
 const LONGEST_S: u64 = 1 << 32;
 
-/// What signs them.
+/// The signing key and issuer.
 pub(crate) struct Signer {
     key: PrivateKey,
     issuer: String,
@@ -33,7 +33,7 @@ impl Signer {
         Signer { key, issuer: issuer.into() }
     }
 
-    /// For a server that was given no key.
+    /// Generates a random key, for a server that was given none.
     pub(crate) fn of_chance(kernel: &dyn posix::Kernel, issuer: &str) -> Signer {
         let seed: Vec<u8> = (0..4).flat_map(|_| kernel.random_u64().to_le_bytes()).collect();
         Signer::new(PrivateKey::from_seed(&seed), issuer)

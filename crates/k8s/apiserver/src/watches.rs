@@ -1,4 +1,4 @@
-//! Watches: what happens to the objects of a kind, event by event (`storage/cacher/cache_watcher.go`).
+//! Serves watches (`storage/cacher/cache_watcher.go`).
 
 use std::convert::Infallible;
 use std::rc::Rc;
@@ -21,11 +21,11 @@ use crate::table::table;
 const WATCH_TOO_OLD: &str = "The resourceVersion for the provided watch is too old.";
 /// The longest watch.
 const WATCH_US: u64 = 86_400_000_000;
-/// How often a watcher hears how far the server is, although nothing has happened to what he watches.
+/// The interval between bookmarks, which report the current revision on an idle watch.
 const BOOKMARK_US: u64 = 60_000_000;
 
 impl Scope<'_> {
-    /// Sends what happens to the objects, until whoever asked has gone or the time is over.
+    /// Streams events until the client disconnects or the watch times out.
     pub(crate) async fn watch(&self, request: &Request, caller: &dyn Caller) -> Outcome<()> {
         let selectors = Selectors::read(request, self.resource)?;
         let begins_at = Self::revision(request)?;
@@ -97,7 +97,7 @@ impl Scope<'_> {
         }
     }
 
-    /// The same without a cache: by a watch of etcd for this caller alone.
+    /// Streams events without the cache, from a dedicated etcd watch.
     async fn send_stored(
         &self,
         request: &Request,
@@ -136,7 +136,7 @@ impl Scope<'_> {
         }
     }
 
-    /// What is there as a watch begins.
+    /// Sends the existing objects as initial `ADDED` events.
     fn tell_all(
         &self,
         request: &Request,
@@ -187,7 +187,7 @@ fn event(kind: &str, object: &str) -> Bytes {
     format!("{{\"type\":\"{kind}\",\"object\":{object}}}\n").into()
 }
 
-/// What a change is for somebody who sees the selected objects alone.
+/// The event that a change produces for a watcher with these selectors.
 fn seen_as<'c>(change: &'c Change, selectors: &Selectors) -> Option<(&'static str, &'c Stored)> {
     let selected = |stored: &'c Option<Rc<Stored>>| {
         let is_selected =

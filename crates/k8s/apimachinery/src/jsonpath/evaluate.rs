@@ -1,4 +1,4 @@
-//! From nodes and an object to what they find there.
+//! Evaluates a parsed template against an object.
 
 use std::borrow::Cow;
 use std::cmp::Ordering;
@@ -10,7 +10,7 @@ use super::show::{go_text, type_name};
 use super::{Node, Param};
 use crate::json;
 
-/// What one step has found: parts of the object, or what the template says itself.
+/// The results of one step: parts of the object, or literals from the template.
 pub type Found<'v> = Vec<Cow<'v, Value>>;
 
 /// A parsed template.
@@ -26,12 +26,12 @@ impl Template {
         Ok(Template { nodes: parse(text)?, allows_missing: false })
     }
 
-    /// Fields that are not there are nothing instead of an error.
+    /// Makes missing fields yield no result instead of an error.
     pub fn allow_missing(self, allows_missing: bool) -> Template {
         Template { allows_missing, ..self }
     }
 
-    /// What each part of the template finds.
+    /// The results of each part of the template.
     pub fn find<'v>(&self, object: &'v Value) -> Result<Vec<Found<'v>>, String> {
         let mut run = Run { template: self, begins: 0, inside: 0, ends: 0, last_end: 0 };
         run.from(0, Cow::Borrowed(object))
@@ -47,7 +47,7 @@ impl Template {
         Ok(text)
     }
 
-    /// What is found as JSON, one array for each part of the template.
+    /// The results as JSON, one array for each part of the template.
     pub fn execute_as_json(&self, object: &Value) -> Result<String, String> {
         let mut text = String::new();
         for found in self.find(object)? {
@@ -70,11 +70,11 @@ fn result_text(value: &Value) -> String {
 
 struct Run<'t> {
     template: &'t Template,
-    /// `range`s that were met and not begun yet.
+    /// `range`s that have been seen but not yet entered.
     begins: u32,
     inside: u32,
     ends: u32,
-    /// Where the last `end` stood.
+    /// The index of the last `end`.
     last_end: usize,
 }
 
@@ -94,7 +94,7 @@ impl<'t> Run<'t> {
                 self.begins -= 1;
                 self.inside += 1;
                 if found.is_empty() {
-                    // The way to its end has to be found all the same.
+                    // Even an empty range has to be walked to find its `end`.
                     self.from(at + 1, Cow::Owned(Value::Null))?;
                 }
                 for value in found {
@@ -203,7 +203,7 @@ impl<'t> Run<'t> {
     }
 }
 
-/// What stands in a list, an object or, byte by byte, a text.
+/// The items of a list, the values of an object or the bytes of a string.
 fn children(value: Cow<'_, Value>) -> Found<'_> {
     match value {
         Cow::Borrowed(Value::Array(items)) => items.iter().map(Cow::Borrowed).collect(),
@@ -219,7 +219,7 @@ fn children(value: Cow<'_, Value>) -> Found<'_> {
     }
 }
 
-/// `..`: each value that has anything in it, before what is in it.
+/// `..`: every value that has children, in pre-order.
 fn descend(input: Found<'_>) -> Found<'_> {
     let mut all = Vec::new();
     for value in input {
@@ -327,7 +327,7 @@ mod tests {
     }
 
     #[test]
-    fn templates_find_what_they_name() {
+    fn templates_select_the_named_fields() {
         for (template, text) in [
             ("{.kind}", "List"),
             ("a {.kind} b", "a List b"),

@@ -1,7 +1,7 @@
 //! `client-go/util/jsonpath`: templates such as `{range .items[*]}{.metadata.name}{"\n"}{end}`.
 //!
-//! A template is parsed once ([`Template::parse`]) and fills in any number of objects. Where Go visits a map in
-//! any order, its keys are in order here. Left out: nothing that a template can say.
+//! A template is parsed once ([`Template::parse`]) and can be applied to any number of objects. The
+//! whole syntax is supported. Go visits maps in random order; here the order is fixed.
 
 mod evaluate;
 mod parse;
@@ -14,7 +14,7 @@ pub use show::{go_syntax, go_text};
 #[derive(Clone, Debug, PartialEq)]
 enum Node {
     Text(String),
-    /// What stands between braces.
+    /// The expression between braces.
     List(Vec<Node>),
     Field(String),
     Array([Param; 3]),

@@ -2,14 +2,14 @@
 
 use super::{Node, Param};
 
-/// Each level of filters and unions is a call; Go has no bound, the stack has.
+/// Filters and unions are parsed recursively. Go has no depth limit, but our stack is bounded.
 const DEPTH_MAX: u32 = 32;
 
 pub(super) fn parse(text: &str) -> Result<Vec<Node>, String> {
     parse_at(text, 0)
 }
 
-/// What stands in braces inside of another expression.
+/// Parses an expression nested inside another.
 fn parse_action(text: &str, depth: u32) -> Result<Vec<Node>, String> {
     match parse_at(&format!("{{{text}}}"), depth + 1)?.into_iter().next() {
         Some(Node::List(nodes)) => Ok(nodes),
@@ -41,7 +41,7 @@ fn parse_at(text: &str, depth: u32) -> Result<Vec<Node>, String> {
 struct Parser<'t> {
     text: &'t str,
     at: usize,
-    /// Where what is read now began.
+    /// The start of the current token.
     start: usize,
     depth: u32,
 }
@@ -289,7 +289,7 @@ fn unquote(text: &str, quote: char) -> Option<String> {
             continue;
         }
         let escape = rest.chars().next()?;
-        // How many characters tell a code, to which base, and whether it is a byte's.
+        // The number of digits, their base, and whether the escape denotes a byte.
         let (digits, base, is_byte) = match escape {
             'x' => (2, 16, true),
             'u' => (4, 16, false),

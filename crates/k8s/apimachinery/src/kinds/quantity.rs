@@ -22,7 +22,7 @@ enum Form {
 const NANOS: i128 = 1_000_000_000;
 const DECIMAL: [&str; 10] = ["n", "u", "m", "", "k", "M", "G", "T", "P", "E"];
 const BINARY: [&str; 7] = ["", "Ki", "Mi", "Gi", "Ti", "Pi", "Ei"];
-/// What a binary amount is capped at.
+/// The cap on binary amounts.
 const MAX: i128 = i64::MAX as i128 * NANOS;
 
 const MISFIT: &str =
@@ -65,7 +65,7 @@ fn read_suffix(suffix: &str) -> Option<(Form, i32)> {
     Some((Form::Exponent, power.parse().ok()?))
 }
 
-/// Digits, of which some stand behind the point, as billionths. What is smaller counts as one.
+/// Converts `digits`, the last `behind` of which are decimals, to billionths, rounding up.
 fn scaled(digits: &str, behind: usize, form: Form, power: i32) -> Option<i128> {
     let mut amount: i128 = if digits.is_empty() { 0 } else { digits.parse().ok()? };
     let mut power_of_ten = 9i32.checked_sub(i32::try_from(behind).ok()?)?;
@@ -148,7 +148,7 @@ pub fn canonical(text: &str) -> Result<String, String> {
     })
 }
 
-/// Go keeps the text of a short amount that looks canonical, so `007` and `1.125` stay what they are.
+/// Go keeps the text of a short amount that looks canonical, so `007` and `1.125` are unchanged.
 fn is_kept(text: &str, form: Form) -> bool {
     let number = text.trim_start_matches(['+', '-', '0']);
     let end = number.find(|letter: char| letter != '.' && !letter.is_ascii_digit());
@@ -169,7 +169,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn canonical_texts_are_gos_own() {
+    fn canonical_forms_match_go() {
         for line in include_str!("../../tests/data/quantities.jsonl").lines() {
             let [text, out, error]: [String; 3] = serde_json::from_str(line).unwrap();
             // Go loses the suffix of an amount beyond its largest one.
@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn amounts_are_added_in_the_first_ones_form() {
+    fn a_sum_keeps_the_format_of_the_first_operand() {
         let read = |text| parse(text).unwrap().unwrap();
         let sum = Quantity::ZERO.plus(read("70Mi")).plus(read("100Mi"));
         assert_eq!((sum.to_string().as_str(), sum.units()), ("170Mi", 170 << 20));
@@ -190,7 +190,7 @@ mod tests {
     }
 
     #[test]
-    fn any_text_is_read_or_refused() {
+    fn canonical_form_is_idempotent() {
         proptest::proptest!(|(text in "[-+]?[0-9.]{0,40}[eEinumkKMGTP]{0,2}[-+]?[0-9]{0,12}")| {
             if let Ok(once) = canonical(&text) {
                 proptest::prop_assert_eq!(canonical(&once), Ok(once.clone()), "{}", text);

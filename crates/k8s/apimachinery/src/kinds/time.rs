@@ -1,6 +1,6 @@
-//! `metav1.Time` and `MicroTime`: RFC 3339 in UTC, with the texts of Go's `time.Parse`.
+//! `metav1.Time` and `MicroTime`: RFC 3339 in UTC, with the error messages of Go's `time.Parse`.
 //!
-//! Left out: zones other than UTC in what is written, years beyond four digits.
+//! Left out: formatting in zones other than UTC, years beyond four digits.
 
 use golang::quote::quote;
 use proto::date::{DAY_S, civil, days};
@@ -31,7 +31,7 @@ pub fn parse(text: &str) -> Result<Moment, String> {
     read(text, "2006-01-02T15:04:05Z07:00", false)
 }
 
-/// A `metav1.MicroTime`, which must have six digits behind the point.
+/// Parses a `metav1.MicroTime`, which must have six decimals.
 pub fn parse_micro(text: &str) -> Result<Moment, String> {
     read(text, "2006-01-02T15:04:05.000000Z07:00", true)
 }
@@ -82,7 +82,7 @@ fn read(text: &str, layout: &str, micro: bool) -> Result<Moment, String> {
     Ok((days(year, month, day) * DAY_S + hour * 3600 + minute * 60 + second - offset_s, nanos))
 }
 
-/// Seconds east of Greenwich, and what follows.
+/// The zone offset in seconds east of UTC, and the remaining text.
 fn zone(text: &str) -> Option<(i64, &str)> {
     if let Some(rest) = text.strip_prefix('Z') {
         return Some((0, rest));
@@ -111,14 +111,14 @@ mod tests {
 
     proptest! {
         #[test]
-        fn moments_come_back(seconds in ZERO_S..250_000_000_000, micros in 0..1_000_000) {
+        fn times_round_trip(seconds in ZERO_S..250_000_000_000, micros in 0..1_000_000) {
             prop_assert_eq!(parse(&format(seconds)), Ok((seconds, 0)));
             let moment = (seconds, micros * 1000);
             prop_assert_eq!(parse_micro(&format_micro(moment)), Ok(moment));
         }
 
         #[test]
-        fn any_text_is_read_or_refused(text: String) {
+        fn parsing_never_panics(text: String) {
             let _ = (parse(&text), parse_micro(&text));
         }
     }

@@ -1,5 +1,5 @@
-//! What becomes of an object that is read into its Go type and written again: unknown fields are gone, values
-//! have their canonical texts, and fields that Go always writes are there. Errors are `encoding/json`'s.
+//! Emulates a round trip through an object's Go type: unknown fields are dropped, values are
+//! canonicalised, and fields that Go always writes are added. Errors are `encoding/json`'s.
 
 use proto::base64::{decode_padded, encode_padded};
 use serde_json::{Map, Value};
@@ -11,7 +11,7 @@ pub fn typed(kind: &Kind, object: &Value) -> Result<Value, String> {
     into_typed(kind, object.clone())
 }
 
-/// The same of an object that nobody needs any more, whose parts are moved and not copied.
+/// Like [`typed`], but consumes the object to avoid copying.
 pub fn into_typed(kind: &Kind, mut object: Value) -> Result<Value, String> {
     let mut reader = Reader { owner: kind.name, path: Vec::new() };
     let mut fields = reader.object(kind.get(), &mut object)?;
@@ -20,7 +20,7 @@ pub fn into_typed(kind: &Kind, mut object: Value) -> Result<Value, String> {
     Ok(Value::Object(fields))
 }
 
-/// The same for any struct, by Go's name for it; it is not told its version and kind.
+/// Like [`typed`] for any struct, by its Go name. Adds no `apiVersion` or `kind`.
 pub fn typed_part(name: &str, value: &Value) -> Result<Value, String> {
     let of = TABLE.types.iter().find(|of| of.name == name);
     let of = of.ok_or_else(|| format!("no type {name} is known"))?;
@@ -186,12 +186,12 @@ fn go_type(shape: &Shape) -> String {
         Shape::List(of) | Shape::Wrapped(of) => format!("[]{}", go_type(of)),
         Shape::Map(of) if **of == Shape::Quantity => "v1.ResourceList".into(),
         Shape::Map(of) => format!("map[string]{}", go_type(of)),
-        // Their own readers ask for a string.
+        // The unmarshallers of these types expect a string.
         _ => "string".into(),
     }
 }
 
-/// Where `encoding/base64` gives up.
+/// The error that `encoding/base64` reports for this input.
 pub(crate) fn base64_error(text: &[u8]) -> String {
     let mut at = 0;
     let position = loop {
@@ -204,7 +204,7 @@ pub(crate) fn base64_error(text: &[u8]) -> String {
     format!("illegal base64 data at input byte {position}")
 }
 
-/// Reads four letters from a position on; the next position, or that of the first that does not fit.
+/// Reads four characters from `at`. Returns the next offset, or that of the first invalid one.
 fn base64_quantum(text: &[u8], mut at: usize) -> Result<usize, usize> {
     let mut letters = 0;
     let blank = |at: usize| matches!(text.get(at), Some(b'\n' | b'\r'));
@@ -246,9 +246,9 @@ fn base64_quantum(text: &[u8], mut at: usize) -> Result<usize, usize> {
 mod tests {
     use super::*;
 
-    /// Objects and what Go's decoder says of them.
+    /// The fixture pairs objects with the errors of Go's decoder.
     #[test]
-    fn misfits_have_gos_texts() {
+    fn type_errors_match_go() {
         for line in include_str!("../../tests/data/misfits.jsonl").lines() {
             let (object, error): (Value, String) = serde_json::from_str(line).unwrap();
             let text = |name: &str| object[name].as_str().unwrap();
@@ -258,7 +258,7 @@ mod tests {
     }
 
     #[test]
-    fn what_go_always_writes_is_there() {
+    fn fields_without_omitempty_are_added() {
         let kind = super::super::kind("apps/v1", "Deployment").unwrap();
         let object =
             serde_json::json!({"metadata": {"name": "a", "nonsense": 1}, "spec": {"replicas": 0}});

@@ -1,4 +1,4 @@
-//! Fields that a type does not have: strict decoding, which kubectl asks for unless told otherwise.
+//! Finds unknown fields for strict decoding, which kubectl requests by default.
 
 use std::fmt;
 
@@ -15,7 +15,7 @@ pub fn unknown(kind: &Kind, object: &Value) -> Vec<String> {
     found
 }
 
-/// The way to a value, which becomes a text only for the few that are told.
+/// The path to a value. It is formatted only for the few fields that are reported.
 enum Path<'p> {
     Top,
     Name(&'p Path<'p>, &'p str),

@@ -1,4 +1,5 @@
-//! Protobuf as objects. Any bytes may come: whoever has etcdctl can write them.
+//! Decodes protobuf into objects. The input is untrusted: any etcd client can write arbitrary
+//! bytes.
 
 use proto::base64::encode_padded;
 use serde_json::{Map, Value};
@@ -7,7 +8,7 @@ use super::wire::{BYTES, Part, VARINT, block, part, skip, varint};
 use super::{is_definition, json, not_registered};
 use crate::kinds::{self, Field, Shape, Type, time};
 
-/// What follows the prefix: `runtime.Unknown`.
+/// Decodes the `runtime.Unknown` after the prefix.
 pub(super) fn object(mut body: &[u8]) -> Result<Value, String> {
     if body.is_empty() {
         return Err("empty body".to_string());
@@ -39,13 +40,13 @@ pub(super) fn object(mut body: &[u8]) -> Result<Value, String> {
             return Err(format!("Object '{missing}' is missing in '{meta}'"));
         }
     }
-    // A definition is never written this way, and its schema could nest without end.
+    // CRDs are never stored as protobuf, and their schemas could nest without bound.
     let kind = kinds::stored_kind(&api_version, &name).filter(|kind| !is_definition(kind));
     let kind = kind.ok_or_else(|| not_registered(&api_version, &name))?;
     kinds::into_typed(kind, Value::Object(message(kind.get(), raw)?))
 }
 
-/// Only the fields that are there; the type adds the others.
+/// Decodes only the fields that are present; `into_typed` adds the others.
 fn message(of: &Type, mut bytes: &[u8]) -> Result<Map<String, Value>, String> {
     let mut fields = Map::new();
     while let Some(mut part) = part(of.name, &mut bytes)? {
@@ -84,7 +85,7 @@ fn read(
                 items.push(item);
                 return Ok(());
             }
-            // Numbers may come in one block.
+            // Repeated numbers may be packed.
             let mut packed = Part { number: part.number, wire: VARINT, rest: part.block("")? };
             while !packed.rest.is_empty() {
                 read(&mut packed, of, name, &mut item)?;
@@ -169,7 +170,7 @@ fn message_name(shape: &Shape) -> &'static str {
     }
 }
 
-/// Years of four digits, which is all that JSON can hold.
+/// Clamps to four-digit years, the range of the JSON format.
 fn seconds(seconds: i64) -> i64 {
     const LAST_S: i64 = 253_402_300_799;
     seconds.clamp(time::ZERO_S, LAST_S)

@@ -1,7 +1,7 @@
-//! Definitions of resources are served as `apiextensions.k8s.io/v1` and stored as `v1beta1`: what all versions
-//! have in common stands once, beside them.
+//! CRDs are served as `apiextensions.k8s.io/v1` and stored as `v1beta1`, in which fields common to
+//! all versions appear once, at the top level of the spec.
 //!
-//! Left out: what stored definitions of before 1.16 may hold.
+//! Left out: fields of CRDs stored before 1.16.
 
 use serde_json::{Map, Value};
 
@@ -11,7 +11,7 @@ const SERVED: &str = "apiextensions.k8s.io/v1";
 const STORED: &str = "apiextensions.k8s.io/v1beta1";
 const NAME: &str = "CustomResourceDefinition";
 
-/// What may be common to all versions: its name beside them, and in one of them.
+/// Fields that may be common to all versions: the top-level name and the per-version name.
 const COMMON: [(&str, &str); 4] = [
     ("subresources", "subresources"),
     ("validation", "schema"),
@@ -27,7 +27,7 @@ fn served_kind() -> &'static Kind {
     kinds::kind(SERVED, NAME).expect("the table has both versions")
 }
 
-/// From the version that is served.
+/// Converts the served version to the stored one.
 pub(super) fn to_stored(object: &Value) -> Result<Value, String> {
     if object["apiVersion"] == STORED {
         return kinds::typed(stored_kind(), object);
@@ -61,7 +61,7 @@ pub(super) fn to_stored(object: &Value) -> Result<Value, String> {
     kinds::typed(stored_kind(), &object)
 }
 
-/// From either version.
+/// Converts either version to the served one.
 pub(super) fn from_stored(object: &Value) -> Result<Value, String> {
     if object["apiVersion"] == SERVED {
         return kinds::typed(served_kind(), object);
@@ -103,7 +103,7 @@ fn put_versions(spec: &mut Map<String, Value>, versions: Vec<Map<String, Value>>
     spec.insert("versions".into(), versions.into_iter().map(Value::Object).collect());
 }
 
-/// Columns spell the name of their path differently.
+/// The two versions spell a printer column's path field differently.
 fn rename_paths(spec: &mut Map<String, Value>, from: &str, to: &str) {
     let rename = |columns: &mut Value| {
         for column in columns.as_array_mut().into_iter().flatten() {

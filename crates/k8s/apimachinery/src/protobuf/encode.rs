@@ -1,4 +1,4 @@
-//! Objects that went through their Go type, as protobuf.
+//! Encodes objects normalised by `kinds::typed` as protobuf.
 
 use proto::base64::decode_padded;
 use serde_json::{Map, Value};
@@ -77,7 +77,7 @@ fn block(shape: &Shape, value: &Value) -> Vec<u8> {
         }
     };
     match shape {
-        // Fractions of seconds are in no JSON, and so they are not stored either.
+        // The JSON form has no fractional seconds, so none are stored.
         Shape::Time => moment(time::parse(text).map(|(seconds, _)| (seconds, 0))),
         Shape::MicroTime => moment(time::parse_micro(text)),
         Shape::Duration => {
@@ -94,7 +94,7 @@ fn block(shape: &Shape, value: &Value) -> Vec<u8> {
         Shape::Raw => put_block(&mut out, 1, json::text(value).as_bytes()),
         Shape::Wrapped(of) => put(&mut out, 1, &Shape::List(of.clone()), value),
         Shape::Struct(of) => return message(of.get(), value.as_object()),
-        // Only definitions have the others, and these are JSON.
+        // Only CRDs have the other shapes, and they are stored as JSON.
         _ => {}
     }
     out

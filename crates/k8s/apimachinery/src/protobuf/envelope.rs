@@ -1,12 +1,11 @@
-//! Where the object lies in a value of etcd.
+//! Locates the object inside the envelope of a stored value.
 
 use std::ops::Range;
 
 use super::PREFIX;
 use super::wire::{part, skip};
 
-/// The bytes of the object itself, between its kind and what ends the message around it. None for a value that is no
-/// protobuf.
+/// The byte range of the object inside `runtime.Unknown`. `None` if the value is not protobuf.
 pub fn envelope(value: &[u8]) -> Option<Range<usize>> {
     let mut body = value.strip_prefix(PREFIX)?;
     while let Some(mut part) = part("Unknown", &mut body).ok()? {

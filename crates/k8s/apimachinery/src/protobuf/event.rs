@@ -14,7 +14,7 @@ const NAMES: [(&str, &str); 7] = [
 ];
 const NEW: &str = "events.k8s.io/v1";
 
-/// An event in the version that is asked for. Any other object stays what it is.
+/// Converts an event to the given version. Other objects are returned unchanged.
 pub fn event_as(api_version: &str, mut object: Value) -> Value {
     if object["kind"] == "Event"
         && object["apiVersion"] != api_version

@@ -8,7 +8,7 @@ use serde_json::{Map, Value};
 use crate::json::sorted;
 use crate::kinds::{Kind, Shape, Type};
 
-/// A value from JSON, or the text of Go's scanner.
+/// Parses JSON. Errors use the wording of Go's scanner.
 pub(super) fn parse(bytes: &[u8]) -> Result<Value, String> {
     serde_json::from_slice(bytes).map_err(|error| {
         let text = golang::unmarshal::unmarshal(bytes).err();
@@ -21,7 +21,7 @@ pub(super) fn line(object: &Value) -> Vec<u8> {
     (text(object) + "\n").into_bytes()
 }
 
-/// An object of a known type, which went through it.
+/// Encodes an object of a known type, already normalised by `kinds::typed`.
 pub(super) fn typed_line(kind: &Kind, typed: &Value) -> Vec<u8> {
     let mut out =
         format!("{{\"kind\":{},\"apiVersion\":{}", string(kind.name), string(kind.api_version));
@@ -35,7 +35,7 @@ pub(super) fn text(value: &Value) -> String {
     out
 }
 
-/// `FieldsV1`, whose names stand in the order of paths, not of bytes: numbers in keys count as such.
+/// `FieldsV1`, whose keys are sorted as path elements, so numbers compare numerically.
 pub(super) fn managed_fields(value: &Value) -> String {
     let mut out = String::new();
     plain(&mut out, value, &|entries| {
@@ -91,7 +91,7 @@ fn map<'v>(
     out.push('}');
 }
 
-/// The fields that are there, each behind a comma.
+/// Writes the fields that are present, each preceded by a comma.
 fn fields(out: &mut String, of: &Type, values: Option<&Map<String, Value>>) {
     for field in &of.fields {
         if let ("", Shape::Struct(inline)) = (field.name, &field.shape) {
@@ -172,7 +172,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn managed_fields_stand_in_the_order_of_paths() {
+    fn managed_fields_are_sorted_as_path_elements() {
         let text = r#"{".":{},"f:a":{},"k:{\"port\":53}":{},"k:{\"port\":443}":{},"v:\"b\"":{},"i:2":{},"i:10":{}}"#;
         assert_eq!(managed_fields(&serde_json::from_str(text).unwrap()), text);
     }

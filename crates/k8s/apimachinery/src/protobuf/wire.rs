@@ -1,4 +1,4 @@
-//! Protobuf's bytes: fields with a number and a wire type. The errors are those of gogo's generated code.
+//! The protobuf wire format. The errors are those of gogo's generated code.
 
 /// Wire types.
 pub(super) const VARINT: u64 = 0;
@@ -20,7 +20,7 @@ pub(super) fn part<'b>(message: &str, bytes: &mut &'b [u8]) -> Result<Option<Par
         return Ok(None);
     }
     let tag = varint(bytes)?;
-    // Go keeps a number of 32 bits.
+    // Go truncates the field number to 32 bits.
     let (number, wire) = ((tag >> 3) as u32, tag & 7);
     if wire == 4 {
         return Err(format!("proto: {message}: wiretype end group for non-group"));
@@ -44,7 +44,7 @@ pub(super) fn varint(bytes: &mut &[u8]) -> Result<u64, String> {
     Err(OVERFLOW.to_string())
 }
 
-/// The length, and that many bytes.
+/// Reads a length-delimited field.
 pub(super) fn block<'b>(bytes: &mut &'b [u8]) -> Result<&'b [u8], String> {
     let length = varint(bytes)?;
     if length > i64::MAX as u64 {
@@ -56,7 +56,7 @@ pub(super) fn block<'b>(bytes: &mut &'b [u8]) -> Result<&'b [u8], String> {
     Ok(block)
 }
 
-/// Passes over a field that nobody knows.
+/// Skips an unknown field.
 pub(super) fn skip(wire: u64, bytes: &mut &[u8]) -> Result<(), String> {
     let mut groups = 0;
     let mut wire = wire;

@@ -37,13 +37,14 @@ impl Selector {
         Ok(Selector { terms })
     }
 
-    /// Whether an object is selected, whose fields are texts; one that is not there is empty.
+    /// Whether an object matches. `field` returns a field's value, or an empty string if it is
+    /// missing.
     pub fn matches(&self, field: impl Fn(&str) -> String) -> bool {
         self.terms.iter().all(|term| (field(&term.field) == term.value) != term.differs)
     }
 }
 
-/// At the commas that are not escaped.
+/// Splits at unescaped commas.
 fn split(text: &str) -> Vec<&str> {
     let (mut parts, mut start, mut escaped) = (Vec::new(), 0, false);
     for (at, letter) in text.char_indices() {

@@ -1,19 +1,19 @@
-//! The rules for names, labels and keys of data (`util/validation`). Each gives the texts of what is wrong, and
-//! nothing for a good name.
+//! Validation of names, labels and data keys (`util/validation`). Each function returns the error
+//! messages, none for a valid name.
 //!
-//! Left out: names of ports, wildcards, and what only single fields ask for.
+//! Left out: port names, wildcards, and rules specific to single fields.
 
 const LOWER: &str = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
 const WORD: &str = "([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]";
 const LABEL_KEY: &str = "must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an \
                          alphanumeric character";
 
-/// What most objects are called: `a.b-c`.
+/// A DNS subdomain, used for most object names: `a.b-c`.
 pub fn subdomain(name: &str) -> Vec<String> {
     subdomain_in(name, "characters")
 }
 
-/// What namespaces are called: `a-b`.
+/// A DNS label, used for namespace names: `a-b`.
 pub fn label(name: &str) -> Vec<String> {
     let mut errors = too_long(name, 63, "characters");
     if !is_label(name) {
@@ -28,7 +28,7 @@ pub fn label(name: &str) -> Vec<String> {
     errors
 }
 
-/// What services are called: a label that begins with a letter.
+/// A DNS-1035 label, used for service names. It must begin with a letter.
 pub fn service(name: &str) -> Vec<String> {
     let mut errors = too_long(name, 63, "characters");
     if !is_label(name) || !name.starts_with(|letter: char| letter.is_ascii_lowercase()) {
@@ -139,7 +139,7 @@ mod tests {
     use serde_json::Value;
 
     #[test]
-    fn rules_are_gos_own() {
+    fn name_validation_matches_go() {
         for line in include_str!("../../tests/data/selectors.jsonl").lines() {
             let row: Value = serde_json::from_str(line).unwrap();
             let Some(name) = row["name"].as_str() else { continue };

@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use super::{Operator, Requirement, names};
 
-/// A word, a sign, or the end, which is empty. `in` and `notin` are signs only behind a key.
+/// A token is a word, an operator, or empty at the end. `in` and `notin` are operators only after a
+/// key.
 struct Tokens<'t> {
     rest: &'t str,
 }

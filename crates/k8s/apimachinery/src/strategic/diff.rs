@@ -1,4 +1,4 @@
-//! From two objects to a patch.
+//! Computes the patch between two objects.
 
 use std::cmp::Ordering;
 
@@ -11,9 +11,9 @@ use super::{DELETE_FROM, DIRECTIVE, Fields, Meta, RETAIN_KEYS, SET_ORDER, Schema
 pub(super) struct Options {
     /// Whether `$setElementOrder` is written.
     pub(super) order: bool,
-    /// Whether what changed or is new counts.
+    /// Whether changes and additions are included.
     pub(super) changes: bool,
-    /// Whether what is gone counts.
+    /// Whether deletions are included.
     pub(super) deletions: bool,
     /// Whether `$retainKeys` is written at this level.
     pub(super) retain_keys: bool,
@@ -48,7 +48,7 @@ pub(super) fn fields(
         let meta = match (old, new) {
             (Value::Object(_), Value::Object(_)) | (Value::Array(_), Value::Array(_)) => {
                 match schema.field(name) {
-                    // What is unknown may be there, if it is the same.
+                    // Unknown fields are allowed if they are unchanged.
                     Err(_) if old == new => continue,
                     meta => Some(meta?),
                 }
@@ -175,7 +175,7 @@ fn scalars(original: &[Value], modified: &[Value], options: Options) -> Result<L
             _ => {}
         }
     }
-    // Go compares the original after having sorted it, so an order that is not that of letters always counts.
+    // Go sorts the original before comparing, so an unsorted list always counts as changed.
     let has_changes = options.changes && original != modified;
     let is_ordered = options.order && (has_changes || !gone.is_empty());
     Ok(ListChange {

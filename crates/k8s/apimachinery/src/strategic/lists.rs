@@ -1,10 +1,10 @@
-//! Lists whose elements are told apart by a key: their types, their order, and how errors show them.
+//! Helpers for lists with a merge key: element types, ordering and error formatting.
 
 use serde_json::Value;
 
 use super::{DIRECTIVE, Fields};
 
-/// What the elements of lists are. Go does not mix them.
+/// The element type of a list. Go rejects mixed lists.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Elements {
     Maps,
@@ -54,7 +54,7 @@ pub(super) fn is_deletion(element: &Value) -> bool {
     element.get(DIRECTIVE).is_some_and(|directive| directive == "delete")
 }
 
-/// The place of an element's like, by the merge key if there is one.
+/// The index of the matching element, by merge key if there is one.
 pub(super) fn place(list: &[Value], element: &Value, merge_key: &str) -> Option<usize> {
     if merge_key.is_empty() {
         return list.iter().position(|other| other == element);
@@ -62,8 +62,8 @@ pub(super) fn place(list: &[Value], element: &Value, merge_key: &str) -> Option<
     list.iter().position(|other| other[merge_key] == element[merge_key])
 }
 
-/// Sorts by the places in another list; deletions go to the end. What has no place there stays in front of
-/// what came before it, as Go's comparison says "less" then.
+/// Sorts by position in `order`; deletions go last. An element missing from `order` moves ahead of
+/// its predecessors, because Go's comparison returns "less" for it.
 pub(super) fn sort_by(
     list: Vec<Value>,
     order: &[Value],
@@ -91,8 +91,8 @@ pub(super) fn sort_by(
     Ok(list)
 }
 
-/// Puts the elements that only the server has among those of a patch, both in their order, where the server
-/// had them.
+/// Interleaves server-only elements with those of the patch, keeping the order of both and the
+/// server's positions.
 pub(super) fn interleave(
     server: Vec<Value>,
     patch: Vec<Value>,
@@ -115,7 +115,7 @@ pub(super) fn interleave(
     merged
 }
 
-/// Go's way to drop equal elements: the last one takes the place of the second.
+/// Deduplicates as Go does: the last element replaces each duplicate.
 pub(super) fn without_doubles(mut list: Vec<Value>) -> Vec<Value> {
     let mut at = 0;
     while at + 1 < list.len() {

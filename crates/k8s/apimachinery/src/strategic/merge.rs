@@ -1,4 +1,4 @@
-//! From an object and a patch to an object, or from two patches to one.
+//! Applies a patch to an object, or merges two patches into one.
 
 use serde_json::Value;
 
@@ -77,7 +77,7 @@ pub(super) fn fields(
     Ok(original)
 }
 
-/// The name of a field behind a directive and a slash.
+/// The field name in `directive/name`.
 fn behind(name: &str, directive: &str) -> Option<String> {
     name.strip_prefix(directive)?.strip_prefix('/').map(str::to_string)
 }
@@ -161,8 +161,8 @@ fn ordered_lists(
     Ok(())
 }
 
-/// In Go both lists share their memory, so what a patch adds takes the places of what it deletes, and counts
-/// as if the server had it there.
+/// In Go both lists share a backing array, so added elements overwrite the slots of deleted ones
+/// and are ordered as if the server had them there.
 fn reuse_places(server_order: &mut [Value], patch: &[Value], merge_key: &str) {
     let mut end = server_order.len();
     for element in patch.iter().filter(|element| is_deletion(element)) {
@@ -179,7 +179,7 @@ fn reuse_places(server_order: &mut [Value], patch: &[Value], merge_key: &str) {
     }
 }
 
-/// The elements of a patch must stand in the order that it sets, and none may be missing there.
+/// Every element of a patch must appear in its `$setElementOrder`, in the same order.
 fn check_order(patch: &[Value], order: &[Value], merge_key: &str) -> Result<(), String> {
     if patch.is_empty() || order.is_empty() {
         return Ok(());
@@ -255,7 +255,8 @@ fn list(
     Ok(interleave(server_only, patched, &original, key))
 }
 
-/// Carries out the `$patch` of elements: the list without what is deleted, and the patch without them.
+/// Applies the `$patch` directives of elements. Returns the list without the deleted elements and
+/// the patch without the directives.
 fn directives(
     mut original: Vec<Value>,
     patch: Vec<Value>,
@@ -305,7 +306,7 @@ fn drop_nulls(value: &mut Value) {
     }
 }
 
-/// A value that is taken as it is, but for objects with a `$patch`, which are left out.
+/// Removes objects that have a `$patch` from a value.
 fn without_directives(value: Value) -> Option<Value> {
     match value {
         Value::Object(fields) if fields.contains_key(DIRECTIVE) => None,

@@ -7,7 +7,7 @@ use super::read;
 /// The documents of a file, one after the other; an error ends them.
 pub struct Documents<'t> {
     rest: &'t str,
-    /// So far all was JSON.
+    /// Every document read until now was JSON.
     is_json: bool,
     count: u32,
     has_ended: bool,
@@ -83,7 +83,7 @@ impl Iterator for Documents<'_> {
                 }
                 Err(error) => first_error = Some(error),
             }
-            // What looked like JSON may be YAML, such as `{a: b}`.
+            // Input that looked like JSON may be YAML, such as `{a: b}`.
             self.is_json = false;
             let blanks = self.rest.len() - self.rest.trim_start().len();
             let line = self.rest[..blanks].find('\n').map_or(blanks, |at| at + 1);

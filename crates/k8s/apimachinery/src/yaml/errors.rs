@@ -1,11 +1,11 @@
-//! saphyr's complaints in go-yaml's words, with the line that go-yaml names.
+//! Translates saphyr's errors to go-yaml's messages and line numbers.
 //!
-//! go-yaml counts a parser's lines from zero and forgets to add one, but not a scanner's; an error in the first
-//! line has none at all.
+//! go-yaml numbers lines from zero in parser errors and from one in scanner errors. An error in the
+//! first line has no line number.
 
 use saphyr_parser::ScanError;
 
-/// Where saphyr is stricter or says it in its own way.
+/// Errors for which saphyr is stricter or uses different wording.
 const OTHER_WORDS: &[(&str, &str)] = &[
     ("tabs disallowed within this context", "found character that cannot start any token"),
     ("tab cannot be used as indentation", "found character that cannot start any token"),
@@ -29,7 +29,7 @@ pub(super) fn text(error: &ScanError) -> String {
     let known = OTHER_WORDS.iter().find(|(saphyr, _)| problem.starts_with(saphyr));
     let problem = known.map_or(problem, |(_, words)| words);
     let line = error.marker().line();
-    // The parser's own; all others are the scanner's.
+    // These come from the parser; all others from the scanner.
     let is_parsers = problem.starts_with("did not find expected");
     match line {
         0 | 1 => format!("yaml: {problem}"),

@@ -10,9 +10,9 @@ use serde_json::{Map, Number, Value};
 use super::errors;
 use super::scalar::{Scalar, resolve};
 
-/// Nested deeper than this no manifest is, and the stack has an end. Go's limit is 10000.
+/// Deeper than any manifest, and low enough to protect the stack. Go's limit is 10000.
 const DEPTH_MAX: u32 = 200;
-/// What aliases may repeat in all.
+/// The total number of nodes that aliases may expand to.
 const COPIES_MAX: usize = 100_000;
 
 /// The first document of a text. The error is that of `yaml.YAMLToJSON`.
@@ -115,7 +115,7 @@ impl<'t> Reader<'t> {
     }
 }
 
-/// `<<`: one mapping, or several of which the first counts most.
+/// `<<`: merges one mapping, or several with the first taking precedence.
 fn merge(fields: &mut Map<String, Value>, value: Value) -> Result<(), String> {
     let wrong = || Err("yaml: map merge requires map or sequence of maps as the value".to_string());
     match value {
@@ -139,7 +139,7 @@ fn size(value: &Value) -> usize {
     }
 }
 
-/// What a scalar is, its style and tag considered.
+/// Resolves a scalar, taking its style and tag into account.
 fn meaning(text: &str, style: ScalarStyle, tag: Option<&Cow<'_, Tag>>) -> Scalar {
     match tag.map(|tag| tag.suffix.as_str()) {
         Some("str" | "binary") => Scalar::Text,
@@ -159,7 +159,7 @@ fn scalar(text: &str, style: ScalarStyle, tag: Option<&Cow<'_, Tag>>) -> Result<
     })
 }
 
-/// A float on its way through JSON, where a whole one loses its point.
+/// Converts a float as a JSON round trip would: a whole number becomes an integer.
 fn float(value: f64) -> Result<Value, String> {
     let Some(number) = Number::from_f64(value) else {
         let shown = match value {
@@ -175,7 +175,7 @@ fn float(value: f64) -> Result<Value, String> {
     })
 }
 
-/// A key is text in the end, whatever it was.
+/// Converts a key of any type to a string.
 fn key(text: &str, style: ScalarStyle, tag: Option<&Cow<'_, Tag>>) -> Result<String, String> {
     Ok(match meaning(text, style, tag) {
         Scalar::Bool(value) => value.to_string(),

@@ -1,4 +1,4 @@
-//! What a plain scalar is: go-yaml's `resolve`.
+//! Resolves the type of a plain scalar, after go-yaml's `resolve`.
 
 use golang::number::parse_int;
 
@@ -8,7 +8,7 @@ pub(super) enum Scalar {
     Null,
     Bool(bool),
     Int(i64),
-    /// Above what fits in an [`Scalar::Int`].
+    /// Too large for [`Scalar::Int`].
     Uint(u64),
     Float(f64),
     /// A date: it is kept as text, but has to be quoted to stay one.
@@ -51,7 +51,7 @@ fn number(text: &str) -> Scalar {
     if let Ok(value) = parse_int(&plain, 0) {
         return Scalar::Int(value);
     }
-    // `09` is no number to the base eight, and a float in the end.
+    // `09` is not valid octal, so it ends up as a float.
     if let Some(value) = plain.parse().ok().filter(|value| i64::try_from(*value).is_err()) {
         return Scalar::Uint(value);
     }
@@ -171,7 +171,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn plain_scalars_mean_what_they_mean_in_yaml_1_1() {
+    fn plain_scalars_resolve_as_in_yaml_1_1() {
         for (text, meaning) in [
             ("", Scalar::Null),
             ("y", Scalar::Bool(true)),

@@ -1,5 +1,5 @@
-//! YAML as go-yaml 2 writes it: lists as far left as their key, keys in its own order, text in the plainest style
-//! that keeps it, long lines broken at blanks.
+//! Writes YAML as go-yaml 2 does: lists not indented under their key, keys in go-yaml's order,
+//! strings in the plainest style that preserves them, long lines folded at spaces.
 
 use std::cmp::Ordering;
 
@@ -13,7 +13,7 @@ const WIDTH: usize = 80;
 /// The longest key that needs no `? ` before it, in bytes.
 const KEY_MAX: usize = 128;
 
-/// A document, its last line ended.
+/// Writes a document with a trailing newline.
 pub fn write(value: &Value) -> String {
     let mut writer = Writer { text: String::new(), column: 0 };
     match value {
@@ -48,7 +48,7 @@ impl Writer {
         self.put(&" ".repeat(indent));
     }
 
-    /// `goes_on`: its first key stands where the line is, as behind `- `.
+    /// With `goes_on` the first key continues the current line, as after `- `.
     fn mapping(&mut self, fields: &Map<String, Value>, indent: usize, goes_on: bool) {
         let mut fields: Vec<(&String, &Value)> = fields.iter().collect();
         fields.sort_by(|(a, _), (b, _)| order(a, b));
@@ -90,7 +90,7 @@ impl Writer {
         }
     }
 
-    /// What stands on the same line as its `- `.
+    /// Writes a value that starts on the line of its `- `.
     fn node(&mut self, value: &Value, indent: usize) {
         match value {
             Value::Object(fields) if !fields.is_empty() => self.mapping(fields, indent, true),
@@ -174,7 +174,7 @@ impl Writer {
         self.put("\"");
     }
 
-    /// `|`, with what it says about leading blanks and the last line's end.
+    /// A `|` block, with its indentation and chomping indicators.
     fn block(&mut self, text: &str, indent: usize) {
         self.put("|");
         if text.starts_with([' ', '\n']) {
@@ -199,7 +199,7 @@ impl Writer {
 fn number(number: &Number) -> String {
     match number.as_f64() {
         Some(float) if number.is_f64() => {
-            // On its way a whole float has become an integer.
+            // The JSON round trip turns a whole float into an integer.
             let whole = golang::number::format_json_float(float);
             if whole.parse::<i128>().is_ok() { whole } else { format_float(float) }
         }
@@ -207,7 +207,7 @@ fn number(number: &Number) -> String {
     }
 }
 
-/// In which styles a text may stand.
+/// The styles in which a string may be written.
 struct Traits {
     plain: bool,
     single: bool,
@@ -306,7 +306,8 @@ fn order(a: &str, b: &str) -> Ordering {
             (false, true) => return Ordering::Less,
             (false, false) => {}
         }
-        // Digits before this place are the same in both; if they are no zeros, a zero here counts.
+        // The preceding digits are equal in both keys. If any is non-zero, a zero here is
+        // significant.
         let goes_on = left == '0' || right == '0';
         let mut digits = a[..at].iter().rev().take_while(|digit| digit.is_numeric());
         let lead = u64::from(goes_on && digits.any(|digit| *digit != '0'));

@@ -1,4 +1,4 @@
-//! What auger prints about itself.
+//! auger's help texts.
 
 /// Without a command.
 pub(super) const ROOT: &str = r#"Inspect and analyze kubernetes objects in binary storage

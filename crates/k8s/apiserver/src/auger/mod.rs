@@ -1,6 +1,7 @@
-//! `auger`: values of etcd as YAML or JSON, and objects as such values (`github.com/etcd-io/auger`).
+//! `auger`: converts between etcd values and YAML or JSON (`github.com/etcd-io/auger`).
 //!
-//! Left out: `analyze`, `checksum` and `extract`, which read files of databases, `completion`, and decoding in batches.
+//! Left out: `analyze`, `checksum` and `extract`, which read database files, `completion`, and
+//! batch decoding.
 
 mod help;
 
@@ -35,7 +36,7 @@ const ENCODE: &[Spec] = &[
 
 type Run = fn(&FlagSet, &[u8]) -> Result<Vec<u8>, String>;
 
-/// A form that objects can have outside of etcd.
+/// An input or output format.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Media {
     Json,
@@ -118,11 +119,11 @@ async fn run(
     }
 }
 
-/// A file, or what comes in; without the line's end that etcdctl puts behind a value.
+/// Reads a file or stdin, without the newline that etcdctl prints after a value.
 async fn input(process: &Process, file: &str) -> Result<Vec<u8>, String> {
     let mut bytes = match file {
         "" => process.stdin().all().await,
-        // The real one forgets to say that a file is not there.
+        // The real auger does not report a missing file either.
         name => process.files().read(&process.path(name)).unwrap_or_default(),
     };
     bytes.pop_if(|last| *last == b'\n');
@@ -149,7 +150,7 @@ fn decode(flags: &FlagSet, bytes: &[u8]) -> Result<Vec<u8>, String> {
     }
 }
 
-/// The first JSON that there is among other things, such as a key above its value.
+/// Decodes the first JSON in the input, skipping leading text such as a key.
 fn decode_json(bytes: &[u8], media: Media, is_short: bool) -> Result<Vec<u8>, String> {
     let starts = bytes.iter().enumerate().filter(|(_, byte)| b"{[".contains(byte));
     let mut found = starts.filter_map(|(at, _)| {
@@ -200,7 +201,7 @@ fn encode(flags: &FlagSet, bytes: &[u8]) -> Result<Vec<u8>, String> {
             return Err(unread(format!("Object '{missing}' is missing in '{text}'")));
         }
     }
-    // Definitions of resources and of API services are in schemes that auger has not.
+    // auger does not include the schemes of CRDs and APIServices.
     let is_known = kinds::kind(version, kind).is_some()
         && !["CustomResourceDefinition", "APIService"].contains(&kind);
     if !is_known {

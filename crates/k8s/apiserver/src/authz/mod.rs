@@ -1,4 +1,5 @@
-//! Who may do what (`--authorization-mode`, `pkg/authorization`): each mode in turn, until one says yes.
+//! Authorization (`--authorization-mode`, `pkg/authorization`): each mode is tried in turn until
+//! one allows the request.
 //!
 //! Left out: `ABAC`, `Webhook`, and a configuration's conditions.
 
@@ -19,7 +20,7 @@ use crate::serve::Server;
 const ALL: &str = "*";
 const MASTERS: &str = "system:masters";
 
-/// Who asks.
+/// The user making a request.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct User {
     pub(crate) name: String,
@@ -27,7 +28,7 @@ pub(crate) struct User {
 }
 
 impl User {
-    /// Somebody who has shown who he is.
+    /// An authenticated user.
     pub(crate) fn known(name: &str, groups: impl IntoIterator<Item = String>) -> User {
         let mut groups: Vec<String> = groups.into_iter().collect();
         groups.push("system:authenticated".into());
@@ -47,7 +48,7 @@ impl User {
     }
 }
 
-/// One way to decide.
+/// An authorization mode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Mode {
     AlwaysAllow,
@@ -57,7 +58,7 @@ pub(crate) enum Mode {
 }
 
 impl Mode {
-    /// What the flag says; the error is that of the program.
+    /// Parses the flag's values. The error is printed at startup.
     pub(crate) fn read(names: &[String]) -> Result<Vec<Mode>, String> {
         let read = |name: &String| match name.as_str() {
             "AlwaysAllow" => Ok(Mode::AlwaysAllow),
@@ -71,7 +72,7 @@ impl Mode {
     }
 }
 
-/// What somebody wants to do.
+/// The attributes of a request that authorization checks.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Wish {
     pub(crate) verb: String,
@@ -81,7 +82,7 @@ pub(crate) struct Wish {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum What {
     Objects(Target),
-    /// Anything else.
+    /// A non-resource URL.
     Path(String),
 }
 
@@ -102,7 +103,7 @@ impl Wish {
             ("DELETE", Some(_)) => "delete",
             _ => "deletecollection",
         };
-        // A namespace is in itself.
+        // A Namespace object counts as being in its own namespace.
         let namespace = match (&target.namespace, target.plural.as_str()) {
             (None, "namespaces") if target.group.is_empty() => target.name.clone(),
             (namespace, _) => namespace.clone(),
@@ -161,10 +162,10 @@ impl Wish {
     }
 }
 
-/// Whether somebody may; with the reason, if there is one.
+/// Authorizes a request. Returns the reason for allowing it, which may be empty.
 ///
 /// # Errors
-/// Why not, as far as anybody says it.
+/// The reasons for the denial, if the authorizers give any.
 pub(crate) async fn decide(
     server: &Rc<Server>,
     user: &User,
@@ -191,7 +192,7 @@ pub(crate) async fn decide(
     Err(reasons.join("\n"))
 }
 
-/// The user that a request is made for, if it may be made.
+/// Applies impersonation, authorizes the request and returns the effective user.
 pub(crate) async fn admit(
     server: &Rc<Server>,
     user: User,
@@ -212,7 +213,7 @@ pub(crate) async fn admit(
     }
 }
 
-/// To delete what cannot be read is a verb of its own, beside `delete`.
+/// Deleting an unreadable object needs a separate verb in addition to `delete`.
 pub(crate) async fn admit_unsafe_delete(
     server: &Rc<Server>,
     user: &User,
@@ -227,7 +228,7 @@ pub(crate) async fn admit_unsafe_delete(
     })
 }
 
-/// Whoever `--as` and `--as-group` name, if the user may speak for them.
+/// The identity named by `--as` and `--as-group`, if the user may impersonate it.
 async fn impersonated(server: &Rc<Server>, user: User, request: &Request) -> Result<User, Status> {
     let name = request.header("Impersonate-User").to_string();
     if name.is_empty() {

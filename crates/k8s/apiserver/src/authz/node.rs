@@ -1,7 +1,8 @@
-//! What a kubelet may do (`plugin/pkg/auth/authorizer/node`): what its role says, but secrets and configmaps only if a
-//! pod on its node uses them, and no lease but its own.
+//! The Node authorizer (`plugin/pkg/auth/authorizer/node`). A kubelet has the rules of its role,
+//! but may read only the Secrets and ConfigMaps that its pods use, and access only its own Lease.
 //!
-//! Left out: volumes and claims, and that it lists no pods and nodes but its own, which the lab's kubelet does.
+//! Left out: volumes and claims, and the ban on listing other nodes and their pods, which the lab's
+//! kubelet needs to do.
 
 use std::rc::Rc;
 use std::sync::LazyLock;
@@ -31,7 +32,7 @@ pub(super) async fn decide(
     rules.find(|rule| rules::allows(rule, wish)).map(|_| String::new()).ok_or_else(String::new)
 }
 
-/// What every node may.
+/// The role of every node.
 static ROLE: LazyLock<Value> = LazyLock::new(|| bootstrap::role("system:node").unwrap_or_default());
 
 fn lease(node: &str, verb: &str, target: &Target) -> Result<String, String> {

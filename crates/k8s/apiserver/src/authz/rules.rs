@@ -1,6 +1,6 @@
-//! RBAC: roles, and who has them (`plugin/pkg/auth/authorizer/rbac`).
+//! The RBAC authorizer (`plugin/pkg/auth/authorizer/rbac`).
 //!
-//! A role that is made of others has the rules that a controller has written down in it, and none before.
+//! An aggregated role has no rules until the aggregation controller fills them in.
 
 use std::rc::Rc;
 
@@ -22,7 +22,7 @@ fn items(value: &Value) -> impl Iterator<Item = &Value> {
     value.as_array().into_iter().flatten()
 }
 
-/// Whether a list has one of these words, or the one for all.
+/// Whether a list contains one of these words or the wildcard.
 fn has(list: &Value, words: &[&str]) -> bool {
     items(list).map(text).any(|own| own == ALL || words.contains(&own))
 }
@@ -48,7 +48,7 @@ pub(super) fn allows(rule: &Value, wish: &Wish) -> bool {
     }
 }
 
-/// The objects of a kind of RBAC's, as the cache has them; none on a server without that kind.
+/// The cached objects of an RBAC resource; none if the server does not serve it.
 #[derive(Default)]
 struct Objects(Option<Rc<Resource>>);
 
@@ -77,7 +77,7 @@ fn readable(stored: &Rc<Stored>) -> Option<&Value> {
     stored.object.as_ref().ok()
 }
 
-/// How a subject is told, if it means the user.
+/// The description of a subject, if it matches the user.
 fn meant(subject: &Value, namespace: &str, user: &User) -> Option<String> {
     let name = text(&subject["name"]);
     match text(&subject["kind"]) {
@@ -94,7 +94,8 @@ fn meant(subject: &Value, namespace: &str, user: &User) -> Option<String> {
     }
 }
 
-/// Asks each role that the user has, until one allows it. Roles that are not there are told if none does.
+/// Checks each role bound to the user until one allows the request. If none does, the error lists
+/// missing roles.
 pub(super) async fn decide(
     server: &Rc<Server>,
     user: &User,
@@ -142,8 +143,8 @@ pub(super) async fn decide(
     }
 }
 
-/// A controller has a service account of its own, whose token the real one asks for. Here its program speaks for all of
-/// them, and says in its user agent which one it means.
+/// Upstream, each controller requests a token for its own service account. Here the controller
+/// manager uses one identity and names the controller in its user agent.
 pub(super) fn account_of(user: &User, part: &str) -> Option<User> {
     let is_own = user.name == CONTROLLERS && !part.is_empty();
     let groups = ["system:serviceaccounts", "system:serviceaccounts:kube-system"].map(String::from);

@@ -1,4 +1,4 @@
-//! With what a new server writes, and the answers and reasons of a real one.
+//! Authorization with the bootstrap roles, compared with a real server's decisions and reasons.
 
 use serde_json::json;
 
@@ -20,7 +20,7 @@ fn known(name: &str, groups: &[&str]) -> User {
     User::known(name, groups.iter().map(|group| group.to_string()))
 }
 
-/// A server with all that is there from the beginning, and more.
+/// A server with the bootstrap objects plus `more`.
 fn server(more: &[Value]) -> Bench {
     let bench = Bench::new();
     let server = bench.server.clone();
@@ -38,7 +38,7 @@ fn decided(bench: &Bench, user: &User, wish: Wish) -> Result<String, String> {
 }
 
 #[test]
-fn roles_say_who_may_do_what() {
+fn rbac_allows_and_denies_by_role() {
     let binding = |name: &str, role: &str, user: &str| {
         json!({
             "apiVersion": "rbac.authorization.k8s.io/v1", "kind": "RoleBinding",
@@ -59,7 +59,7 @@ fn roles_say_who_may_do_what() {
         (known("system:kube-scheduler", &[]), objects("list", "/api/v1/pods"), Ok(scheduler)),
         (known("x", &["system:masters"]), objects("delete", "/api/v1/nodes/a"), Ok("")),
         (alice.clone(), objects("get", "/api/v1/namespaces/default/secrets/a"), Ok(own)),
-        // `edit` is made of other roles, and no controller has written down their rules.
+        // `edit` is an aggregated role, and no controller has filled in its rules.
         (known("bob", &[]), objects("get", "/api/v1/namespaces/default/secrets/a"), no.clone()),
         (alice.clone(), objects("get", "/api/v1/namespaces/other/secrets/a"), no.clone()),
         (alice.clone(), objects("list", "/api/v1/nodes"), no.clone()),
@@ -72,7 +72,7 @@ fn roles_say_who_may_do_what() {
 }
 
 #[test]
-fn a_node_reads_what_its_pods_use() {
+fn a_node_reads_only_objects_its_pods_use() {
     let pod = json!({
         "apiVersion": "v1", "kind": "Pod", "metadata": { "name": "web", "namespace": "default" },
         "spec": {
@@ -104,7 +104,7 @@ fn a_node_reads_what_its_pods_use() {
 }
 
 #[test]
-fn a_refusal_names_who_what_and_where() {
+fn a_denial_names_the_user_verb_and_scope() {
     let bench = server(&[]);
     let ask = |method: &str, target: &str| {
         let message = proto::http::Request {

@@ -1,4 +1,4 @@
-//! An `APIService` for each group and version that the server has itself, custom resources included
+//! Registers an `APIService` for each locally served group version, including custom resources
 //! (`pkg/controlplane/apiserver/aggregator.go`, `pkg/controlplane/controller/crdregistration`).
 
 use std::rc::Rc;
@@ -10,7 +10,7 @@ use super::{Job, OWN, create};
 use crate::objects::{DeleteOptions, Place};
 use crate::serve::Server;
 
-/// With the places that they take in discovery.
+/// Each APIService with its group priority and version priority in discovery.
 const PLACES: &[(&str, i64, i64)] = &[
     ("v1.", 18_000, 1),
     ("v1.admissionregistration.k8s.io", 16_700, 15),
@@ -36,7 +36,7 @@ const PLACES: &[(&str, i64, i64)] = &[
     ("v1.storagemigration.k8s.io", 15_800, 15),
 ];
 
-/// Of the built-in groups.
+/// The APIServices of the built-in groups.
 pub(super) fn own() -> Vec<Job> {
     let service = |(name, group, version): &(&str, i64, i64)| {
         (OWN, service(name, [*group, *version], "onstart"))
@@ -58,7 +58,7 @@ fn service(name: &str, [of_group, of_version]: [i64; 2], managed: &str) -> Value
     object
 }
 
-/// `v1.stable.example.com` for each served version of a definition.
+/// `v1.stable.example.com` for each served version of a CRD.
 fn names(definition: &Value) -> Vec<String> {
     let spec = &definition["spec"];
     let group = spec["group"].as_str().unwrap_or_default();
@@ -68,14 +68,14 @@ fn names(definition: &Value) -> Vec<String> {
     versions.map(|version| format!("{version}.{group}")).collect()
 }
 
-/// Custom resources have come.
+/// Creates the APIServices of a new CRD.
 pub(crate) async fn register(server: &Rc<Server>, definition: &Value) {
     for name in names(definition) {
         create(server, OWN, service(&name, [1_000, 100], "true")).await;
     }
 }
 
-/// Custom resources have gone, and perhaps the last ones of their group.
+/// Deletes the APIServices of a removed CRD, unless another resource still uses them.
 pub(crate) async fn withdraw(server: &Rc<Server>, definition: &Value) {
     let services = server.registry.get("apiregistration.k8s.io", "v1", "apiservices");
     let Some(resource) = services else { return };
@@ -97,7 +97,7 @@ mod tests {
     use crate::tests::bench::Bench;
 
     #[test]
-    fn each_group_has_a_place() {
+    fn each_group_has_a_discovery_priority() {
         for resource in builtin().iter().filter(|it| it.group != "apiregistration.k8s.io") {
             let name = format!("{}.{}", resource.version, resource.group);
             assert!(PLACES.iter().any(|(own, ..)| *own == name), "{name}");
@@ -105,7 +105,7 @@ mod tests {
     }
 
     #[test]
-    fn custom_resources_have_one_while_they_are_there() {
+    fn a_crd_has_an_api_service_while_it_exists() {
         let bench = Bench::new();
         let versions = json!([{ "name": "v1", "served": true }, { "name": "v0", "served": false }]);
         let definition = json!({ "spec": { "group": "stable.example.com", "versions": versions } });

@@ -1,7 +1,8 @@
-//! Which API servers there are (`pkg/controlplane/reconcilers/lease.go`): each keeps a key below `masterleases` alive,
-//! and the endpoints of the service `kubernetes` are those who have one. `peerserverleases` are the same for servers that ask each other.
+//! The lease endpoint reconciler (`pkg/controlplane/reconcilers/lease.go`). Each API server keeps a
+//! key under `masterleases` alive, and the servers with such a key are the endpoints of the
+//! `kubernetes` service. `peerserverleases` does the same for proxying between servers.
 //!
-//! Left out: a server that is told to stop does not take its key with it, but leaves as one that was killed.
+//! Left out: deleting the key on graceful shutdown. It expires, as if the server had been killed.
 
 use std::collections::BTreeSet;
 
@@ -18,22 +19,22 @@ use crate::objects::Place;
 use crate::serve::Server;
 use crate::storage::{self, Form, Stored};
 
-/// How long a server is there after its last word.
+/// How long a server's key outlives its last renewal.
 const TTL_S: i64 = 15;
 const INTERVAL_US: u64 = 10_000_000;
 
-/// Tells that this one is there, for as long as it is polled.
+/// Keeps this server registered for as long as it is polled.
 pub(crate) async fn run(server: &std::rc::Rc<Server>, port: u16) {
     loop {
-        // What etcd refuses now it may take the next time.
+        // A failure is retried in the next round.
         let _ = reconcile(server, port).await;
         server.kernel.sleep_us(INTERVAL_US).await;
         let _ = mend(server, port).await;
     }
 }
 
-/// What others find the server by and somebody has deleted comes back, and its lease is renewed
-/// (`controller/kubernetesservice`, `controlplane/controller/leaderelection`).
+/// Recreates the `kubernetes` service and the identity Lease if they were deleted, and renews the
+/// Lease (`controller/kubernetesservice`, `controlplane/controller/leaderelection`).
 async fn mend(server: &std::rc::Rc<Server>, port: u16) -> Outcome<()> {
     for (manager, object) in itself(server, port) {
         let (group, plural) = match object["kind"].as_str() {
@@ -93,7 +94,7 @@ async fn reconcile(server: &std::rc::Rc<Server>, port: u16) -> Outcome<()> {
         };
         let wanted = match changed {
             "subsets" => {
-                // Whoever came first has said the ports.
+                // Keep the ports that the first server wrote.
                 let ports = match &there["subsets"][0]["ports"] {
                     Value::Null => &object["subsets"][0]["ports"],
                     ports => ports,
@@ -111,7 +112,7 @@ async fn reconcile(server: &std::rc::Rc<Server>, port: u16) -> Outcome<()> {
             place.patch(&request(OWN, "application/merge-patch+json", &patch)).await?;
         }
     }
-    // Where other servers pass on what they do not serve themselves, since 1.36.
+    // Since 1.36, peers use this address to proxy requests that they cannot serve.
     let identity = identity(server.kernel.name());
     let mut subset = subset;
     subset["ports"] = json!([{ "name": "https", "port": port, "protocol": "TCP" }]);
@@ -120,7 +121,7 @@ async fn reconcile(server: &std::rc::Rc<Server>, port: u16) -> Outcome<()> {
     Ok(())
 }
 
-/// Writes a key of this server anew, with a new lease.
+/// Rewrites one of this server's keys with a new lease.
 async fn renew(
     server: &Server,
     dir: &str,
@@ -147,7 +148,7 @@ async fn renew(
     storage::put(etcd, &key, bytes, revision, lease).await.map(drop).map_err(told)
 }
 
-/// Where the servers are that have a key.
+/// The addresses of the servers that have a key.
 async fn addresses(server: &Server) -> Result<BTreeSet<String>, Failure> {
     let prefix = format!("{}/masterleases/", server.prefix);
     let range_end = prefix_end(&prefix);

@@ -1,8 +1,9 @@
-//! What a new API server writes before anybody asks (`pkg/controlplane`, `bootstrappolicy`, `flowcontrol/bootstrap`).
+//! The objects that an API server creates at startup (`pkg/controlplane`, `bootstrappolicy`,
+//! `flowcontrol/bootstrap`).
 //!
-//! The real one's hooks run side by side, so their objects are mixed; here a few lanes take them from one queue. What
-//! is there already stays as it is, and what etcd does not take now is tried again. Left out: the repair of what
-//! somebody has changed.
+//! Upstream's post-start hooks run concurrently, so their writes interleave; here several workers
+//! share one queue. Existing objects are left unchanged, and failed writes are retried. Left out:
+//! reconciling objects that were modified.
 
 mod groups;
 mod masters;
@@ -35,22 +36,22 @@ const FLOWS: &str = "api-priority-and-fairness-config-producer-v1";
 const FLOWS_STATUS: &str = "api-priority-and-fairness-config-consumer-v1";
 const RANGE_STATUS: &str = "kubernetes-service-cidr-controller";
 const NAMESPACES: [&str; 4] = ["kube-system", "kube-public", "default", "kube-node-lease"];
-/// Objects that are written at the same time.
+/// The number of concurrent writes.
 const LANES: usize = 24;
-/// What the API server itself is reached by, inside the cluster.
+/// The cluster IP of the `kubernetes` service.
 const ADDRESS: &str = "10.96.0.1";
-/// Between two attempts to write what etcd has not taken.
+/// The delay before a failed write is retried.
 const PAUSE_US: u64 = 1_000_000;
 
-/// An object, and who writes it.
+/// A field manager and the object it writes.
 type Job = (&'static str, Value);
 
-/// A cluster role as a new server writes it.
+/// A bootstrap ClusterRole by name.
 pub(crate) fn role(name: &str) -> Option<Value> {
     roles::objects("ClusterRole").into_iter().find(|role| role["metadata"]["name"] == name)
 }
 
-/// Writes what is missing. `trusted` is for those who extend the server.
+/// Creates the missing objects. `trusted` is the authentication data for extension API servers.
 pub(crate) async fn write(server: &Rc<Server>, port: u16, trusted: Value) {
     while built_in::write_taken_ports(server).await.is_err() {
         server.kernel.sleep_us(PAUSE_US).await;
@@ -76,7 +77,7 @@ pub(crate) async fn write(server: &Rc<Server>, port: u16, trusted: Value) {
     all(server, itself(server, port)).await;
 }
 
-/// One of each in turn.
+/// Interleaves the lists.
 fn mixed(lists: [Vec<Job>; 4]) -> Vec<Job> {
     let mut lists = lists.map(Vec::into_iter);
     let mut mixed = Vec::new();
@@ -89,7 +90,7 @@ fn mixed(lists: [Vec<Job>; 4]) -> Vec<Job> {
     }
 }
 
-/// Writes objects, several at a time, and comes back when all are there.
+/// Creates objects concurrently and returns when all exist.
 async fn all(server: &Rc<Server>, jobs: Vec<Job>) {
     let queue = RefCell::new(VecDeque::from(jobs));
     let lane = || async {
@@ -146,7 +147,7 @@ async fn create(server: &Rc<Server>, manager: &str, object: Value) {
     loop {
         match place("").create(&request(manager, "", &Value::Null), object.clone()).await {
             Ok(_) => is_new = true,
-            // Without an answer it may have been written all the same.
+            // The write may have succeeded despite the error.
             Err(status) if status.code >= 500 => {
                 is_new = true;
                 if place("").get().await.is_err() {
@@ -154,7 +155,7 @@ async fn create(server: &Rc<Server>, manager: &str, object: Value) {
                     continue;
                 }
             }
-            // Whoever was faster has written the same.
+            // Another server has already created it.
             Err(_) => {}
         }
         break;
@@ -176,7 +177,7 @@ async fn create(server: &Rc<Server>, manager: &str, object: Value) {
     }
 }
 
-/// A request of a part of the server, which is known by its name.
+/// An internal request with the given field manager.
 fn request(manager: &str, content: &str, body: &Value) -> Request {
     let headers = vec![Header::new("User-Agent", OWN), Header::new("Content-Type", content)];
     let target = format!("/?fieldManager={manager}&force=true");
@@ -209,7 +210,7 @@ fn classes() -> [Job; 2] {
     })
 }
 
-/// Since when tokens of service accounts that are kept in secrets are watched.
+/// The ConfigMap that records when tracking of legacy service account tokens began.
 fn since(server: &Server) -> Job {
     let today = &iso8601_ms(server.kernel.wall_us())[..10];
     let object = json!({
@@ -224,7 +225,7 @@ fn since(server: &Server) -> Job {
     (OWN, object)
 }
 
-/// What servers that extend this one go by (`controller/clusterauthenticationtrust`).
+/// The authentication settings for extension API servers (`controller/clusterauthenticationtrust`).
 fn extension(trusted: Value) -> Option<Job> {
     let object = json!({
         "apiVersion": "v1",
@@ -236,12 +237,12 @@ fn extension(trusted: Value) -> Option<Job> {
     (!is_empty).then_some((OWN, object))
 }
 
-/// Where others find this server.
+/// This server's advertised address.
 fn address(kernel: &Rc<dyn Kernel>) -> String {
     kernel.resolve(kernel.name()).unwrap_or_else(|| "127.0.0.1".into())
 }
 
-/// The server as others find it: the service `kubernetes`, what stands behind it, and its lease.
+/// The `kubernetes` service, its endpoints, and this server's identity Lease.
 fn itself(server: &Server, port: u16) -> Vec<Job> {
     let kernel = &server.kernel;
     let address = address(kernel);
@@ -305,7 +306,7 @@ fn itself(server: &Server, port: u16) -> Vec<Job> {
     [lease, service, endpoints, slice].map(|object| (OWN, object)).into()
 }
 
-/// What a server is called by others of its sort: a hash of its machine's name.
+/// The API server's identity: a hash of its host name.
 fn identity(host: &str) -> String {
     const LETTERS: &[u8; 32] = b"abcdefghijklmnopqrstuvwxyz234567";
     let mut text = Vec::new();

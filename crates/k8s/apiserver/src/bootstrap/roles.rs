@@ -1,8 +1,9 @@
-//! The objects of `data/bootstrap.txt`, which says most of them in a few words.
+//! Parses the bootstrap objects from their compact form in `data/bootstrap.txt`.
 //!
-//! A role is `VERBS GROUPS RESOURCES NAMES` or `VERBS URLS` for each rule, with `-` for the first group, `+LABEL` for
-//! what it adds to, and `@LABEL` for what it is made of. A binding is its role and subjects; one that says nothing
-//! binds the role of its name to the service account that is called like the end of it.
+//! A role has `VERBS GROUPS RESOURCES NAMES` or `VERBS URLS` for each rule, with `-` for the core
+//! group, `+LABEL` for a role it aggregates to, and `@LABEL` for the roles it aggregates. A binding
+//! lists its role and subjects. An empty binding binds the role of the same name to the service
+//! account named by the last part of that name.
 
 use apimachinery::Value;
 use serde_json::json;

@@ -1,15 +1,15 @@
-//! What a new server has written, beside the first keys of a real one.
+//! Compares the bootstrap writes with those of a real API server.
 
 use super::*;
 use crate::tests::bench::Bench;
 use crate::tests::measured;
 
 #[test]
-fn a_server_is_called_by_its_machine() {
+fn identity_is_derived_from_the_host_name() {
     assert_eq!(identity("vm"), "apiserver-wlv32tlttr4jl3gtroqexyxapa");
 }
 
-/// The keys that a lone server has written, which was of Kubernetes 1.36.
+/// The keys written by a standalone Kubernetes 1.36 API server.
 fn measured_keys() -> Vec<String> {
     let text = measured::file("golden/apiserver-bootstrap-writes.txt").unwrap_or_default();
     let text = text.lines().take_while(|line| !line.starts_with("213 "));
@@ -18,7 +18,7 @@ fn measured_keys() -> Vec<String> {
 }
 
 #[test]
-fn a_new_server_writes_what_a_real_one_does() {
+fn bootstrap_writes_match_a_real_server() {
     let bench = Bench::new();
     let server = bench.server.clone();
     let ((), took_us) = bench.run(async move { write(&server, 6443, Value::Null).await });
@@ -45,7 +45,7 @@ fn a_new_server_writes_what_a_real_one_does() {
     let paths = different.iter().filter_map(|text| text.split(" : ").next());
     let paths: Vec<&str> = paths.filter_map(|path| path.strip_prefix("/registry/")).collect();
     let expected = [
-        // The controller manager puts them together.
+        // The controller manager aggregates these.
         "clusterroles/admin.metadata.managedFields",
         "clusterroles/admin.rules",
         "clusterroles/edit.metadata.managedFields",
@@ -59,7 +59,7 @@ fn a_new_server_writes_what_a_real_one_does() {
         "clusterroles/system:node.rules",
         "clusterroles/view.metadata.managedFields",
         "clusterroles/view.rules",
-        // Another day, another machine, and others who have written since.
+        // These depend on the date, the machine, or later writes by controllers.
         "configmaps/kube-system/kube-apiserver-legacy-service-account-token-tracking.data.since",
         "endpointslices/default/kubernetes.endpoints[0].addresses[0]",
         "endpointslices/default/kubernetes.metadata.generation",
@@ -83,7 +83,7 @@ fn a_second_start_changes_nothing() {
 }
 
 #[test]
-fn first_values_are_as_long_as_real_ones() {
+fn bootstrap_value_sizes_match_a_real_server() {
     let bench = Bench::new();
     let server = bench.server.clone();
     bench.run(async move { write(&server, 6443, Value::Null).await });

@@ -1,6 +1,7 @@
-//! The rules that people meet (`pkg/apis/*/validation`), with the texts of the real ones.
+//! The validation rules that users commonly hit (`pkg/apis/*/validation`), with upstream's
+//! messages.
 //!
-//! Left out: rules for single kinds of volumes, for security contexts and affinities.
+//! Left out: rules for specific volume types, security contexts and affinities.
 
 use apimachinery::cron::Schedule;
 use apimachinery::selector::{Selector, names};
@@ -17,7 +18,7 @@ const PORT: &str = "must be between 1 and 65535, inclusive";
 const DATA_BYTES_MAX: usize = 1 << 20;
 const PROTOCOLS: [&str; 3] = ["SCTP", "TCP", "UDP"];
 
-/// What is wrong with a name; most are subdomains.
+/// Validates an object's name. Most kinds require a DNS subdomain.
 pub(crate) fn name(object: &Value, name: &str) -> Vec<String> {
     let kind = object["kind"].as_str().unwrap_or_default();
     match (object["apiVersion"].as_str().unwrap_or_default(), kind) {
@@ -27,7 +28,7 @@ pub(crate) fn name(object: &Value, name: &str) -> Vec<String> {
     }
 }
 
-/// A name that could stand in a path.
+/// Validates a name that only has to be a valid path segment.
 fn segment(name: &str) -> Vec<String> {
     match name {
         "." | ".." => vec![format!("may not be '{name}'")],
@@ -47,7 +48,7 @@ pub(super) fn check(object: &Value, before: Option<&Value>) -> Vec<Cause> {
         "Pod" => {
             super::templates::check(spec, "spec", &[], &mut causes);
             if let Some(mut before) = before.cloned() {
-                // It may be older than some of the defaults.
+                // The stored object may predate some defaults.
                 super::defaults::fill(&mut before);
                 pod_update(spec, &before["spec"], &mut causes);
             }
@@ -98,7 +99,7 @@ pub(super) fn check(object: &Value, before: Option<&Value>) -> Vec<Cause> {
     causes.0
 }
 
-/// Fields that stay as they were first written.
+/// Immutable fields.
 fn fixed(kind: &str) -> &'static [&'static str] {
     match kind {
         "Secret" => &["type"],
@@ -117,7 +118,7 @@ fn fixed(kind: &str) -> &'static [&'static str] {
     }
 }
 
-/// The same, in other words.
+/// Immutable fields that are reported as `Forbidden`, with their messages.
 fn forbidden(kind: &str) -> &'static [(&'static str, &'static str)] {
     match kind {
         "StorageClass" => &[
@@ -130,7 +131,7 @@ fn forbidden(kind: &str) -> &'static [(&'static str, &'static str)] {
     }
 }
 
-/// What is wrong so far.
+/// The validation errors collected for an object.
 pub(super) struct Causes(pub(super) Vec<Cause>);
 
 impl Causes {
@@ -179,7 +180,7 @@ impl Causes {
         self.one_of(value, field, &PROTOCOLS);
     }
 
-    /// A label, as containers, volumes and ports are called; no two are called the same.
+    /// Validates a container, volume or port name: a DNS label that must be unique.
     pub(super) fn label<'v>(&mut self, value: &'v Value, field: &str, seen: &mut Vec<&'v str>) {
         let name = value.as_str().unwrap_or_default();
         if name.is_empty() {
@@ -219,7 +220,7 @@ fn data(object: &Value, before: Option<&Value>, causes: &mut Causes) {
             }
         }
     }
-    // One names the field, the other the object.
+    // For a Secret the error names the field, for a ConfigMap the whole object.
     let (field, is_secret) =
         if object["kind"] == "Secret" { ("data", true) } else { ("[]", false) };
     let bytes = |field: &str, is_coded: bool| -> usize {
@@ -250,7 +251,7 @@ fn data(object: &Value, before: Option<&Value>, causes: &mut Causes) {
     }
 }
 
-/// How many bytes a text in base64 stands for.
+/// The decoded length of a base64 string.
 fn decoded_len(text: &str) -> usize {
     text.trim_end_matches('=').len() * 3 / 4
 }
@@ -271,7 +272,7 @@ fn pod_update(new: &Value, old: &Value, causes: &mut Causes) {
             container["image"] = old[field][at]["image"].clone();
         }
     }
-    // Who is scheduled, and until when, is not the pod's own.
+    // The scheduling fields and the deadline may change.
     for field in ["activeDeadlineSeconds", "tolerations", "schedulingGates", "nodeName"] {
         match (old.get(field), rest.as_object_mut()) {
             (Some(value), Some(fields)) => fields.insert(field.into(), value.clone()),
@@ -293,7 +294,7 @@ fn workload(kind: &str, spec: &Value, causes: &mut Causes) {
     {
         causes.not_negative(spec, "spec", field);
     }
-    // The older kind has labels alone.
+    // A ReplicationController's selector is a plain label map.
     let own = &spec["selector"];
     let selector =
         if kind == "ReplicationController" { json!({ "matchLabels": own }) } else { own.clone() };

@@ -1,11 +1,13 @@
-//! What a field is that nobody has set (`pkg/apis/*/defaults.go`).
+//! Field defaults (`pkg/apis/*/defaults.go`).
 //!
-//! Most of it is a table; what depends on other fields is code. Left out: volumes that only some clouds have.
+//! Most are in tables; those that depend on other fields are code. Left out: cloud-specific
+//! volumes.
 
 use apimachinery::Value;
 use serde_json::{Map, json};
 
-/// Kind, path and value. A path leads only through what is there: `[]` is each item, and `|` either of two fields.
+/// Kind, path and value. A path only follows fields that exist. `[]` means each item, and `|`
+/// separates alternative fields.
 const OF_KINDS: &str = r#"
 CSIDriver spec.attachRequired true
 CSIDriver spec.podInfoOnMount|storageCapacity|requiresRepublish|seLinuxMount|preventPodSchedulingIfMissing false
@@ -74,7 +76,7 @@ ValidatingAdmissionPolicyBinding spec.matchResources.matchPolicy "Equivalent"
 ValidatingAdmissionPolicyBinding spec.matchResources.namespaceSelector|objectSelector {}
 "#;
 
-/// The same for both sorts of webhooks.
+/// For both mutating and validating webhooks.
 const OF_WEBHOOKS: &str = r#"
 webhooks[].failurePolicy "Fail"
 webhooks[].matchPolicy "Equivalent"
@@ -125,7 +127,7 @@ pub(super) fn fill(object: &mut Value) {
     if kind.ends_with("WebhookConfiguration") {
         put_all(object, OF_WEBHOOKS.lines());
     }
-    // Asked before the table answers.
+    // Must see which fields are unset before the table fills them.
     if kind == "Job" {
         job(object);
     }
@@ -212,7 +214,7 @@ fn put_all<'t>(object: &mut Value, lines: impl Iterator<Item = &'t str>) {
     }
 }
 
-/// Puts a value where that path leads and nothing is.
+/// Sets the field at `path` if it is unset.
 fn put(value: &mut Value, path: &str, default: &Value) {
     let (step, rest) = path.split_once('.').map_or((path, None), |(step, rest)| (step, Some(rest)));
     let names = step.trim_end_matches("[]");
@@ -242,7 +244,7 @@ fn is_unset(value: Option<&Value>) -> bool {
     }
 }
 
-/// How fast a rollout goes, if there is one.
+/// Defaults the parameters of a `RollingUpdate` strategy.
 fn rolling(strategy: &mut Value, defaults: &Value) {
     if strategy["type"] != "RollingUpdate" {
         return;
@@ -300,7 +302,7 @@ pub(super) fn containers(spec: &mut Value) -> impl Iterator<Item = &mut Value> {
     lists.filter_map(|(_, list)| list.as_array_mut()).flatten()
 }
 
-/// An image without a tag is the latest one, which may be another tomorrow.
+/// An image without a tag means `latest`, which is always pulled.
 fn pull_policy(image: &str) -> &'static str {
     let name = image.rsplit('/').next().unwrap_or_default();
     let is_latest = match (name.split_once('@'), name.split_once(':')) {
@@ -311,7 +313,7 @@ fn pull_policy(image: &str) -> &'static str {
     if is_latest { "Always" } else { "IfNotPresent" }
 }
 
-/// What a pod has and its template has not yet.
+/// Defaults that apply to pods but not to templates.
 fn pod(spec: &mut Value) {
     put(spec, "enableServiceLinks", &true.into());
     let is_on_host = spec.get("hostNetwork") == Some(&true.into());
@@ -329,7 +331,7 @@ fn pod(spec: &mut Value) {
     }
 }
 
-/// Gives an object the fields of another that it has not.
+/// Copies the fields of `from` that are missing in `fields`.
 fn lend(fields: &mut Value, from: &Value) {
     for (name, value) in from.as_object().into_iter().flatten() {
         if let Some(fields) = fields.as_object_mut() {

@@ -1,8 +1,8 @@
-//! What the server knows of its built-in kinds (`pkg/registry/*/strategy.go`, `pkg/apis/*/defaults.go`): defaults,
-//! what a new object begins with, and rules.
+//! Per-kind behaviour of built-in resources (`pkg/registry/*/strategy.go`,
+//! `pkg/apis/*/defaults.go`): defaults, initial values and validation.
 //!
-//! A kind without an entry here is kept as it is given. Left out: limit ranges, quotas, admission that people write
-//! themselves, and what only a controller takes away again: a new node's taint, and finalizers of volumes.
+//! Other kinds are stored as given. Left out: limit ranges, quotas, user-defined admission, a new
+//! node's taint and the finalizers of volumes (which only a controller would remove).
 
 mod checks;
 mod defaults;
@@ -24,7 +24,7 @@ use crate::objects::Place;
 use crate::serve::Server;
 use crate::storage::Stored;
 
-/// How often the pods of a daemon set were given another template.
+/// The annotation that counts changes to a DaemonSet's pod template.
 const TEMPLATE_GENERATION: &str = "deprecated.daemonset.template.generation";
 
 /// Fields that a field selector may name beside name and namespace.
@@ -37,7 +37,7 @@ pub(crate) fn selectable(kind: &str) -> &'static [&'static str] {
         "Namespace" => &["status.phase"],
         "Secret" => &["type"],
         "Event" => {
-            // `registry/core/event`: what a description asks for, and what people look for.
+            // From `registry/core/event`: the fields used by `kubectl describe` and common queries.
             &[
                 "involvedObject.apiVersion",
                 "involvedObject.fieldPath",
@@ -69,7 +69,7 @@ pub(crate) fn fill(object: &mut Value) {
     defaults::fill(object);
 }
 
-/// What admission and the server itself add to a new object, or have against it.
+/// Runs admission and sets the initial values of a new object. May reject it.
 pub(crate) async fn admit(place: &Place<'_>, object: &mut Value) -> Outcome<()> {
     let kind = object["kind"].as_str().unwrap_or_default().to_string();
     if !has_generation(&kind) {
@@ -115,7 +115,7 @@ pub(crate) async fn admit(place: &Place<'_>, object: &mut Value) -> Outcome<()> 
     Ok(())
 }
 
-/// What an update leaves as it was, or counts.
+/// Prepares an update: carries over retained fields and advances counters.
 pub(crate) fn revise(place: &Place<'_>, before: &Value, object: &mut Value) -> Result<(), Cause> {
     match object["kind"].as_str().unwrap_or_default() {
         "Service" => services::revise(place, before, object),
@@ -128,7 +128,7 @@ pub(crate) fn revise(place: &Place<'_>, before: &Value, object: &mut Value) -> R
             Ok(())
         }
         "Pod" => {
-            // Who does not know them leaves them out.
+            // Keep these if the client omits them.
             for field in ["priority", "preemptionPolicy"] {
                 if object["spec"].get(field).is_none() && !before["spec"][field].is_null() {
                     object["spec"][field] = before["spec"][field].clone();
@@ -154,7 +154,7 @@ pub(crate) async fn end(place: &Place<'_>, object: &Value) {
     }
 }
 
-/// A job's pods are its own by the job's UID.
+/// Generates the selector and labels that tie a Job's pods to its UID.
 fn select_own(job: &mut Value) {
     if job["spec"]["manualSelector"] == true {
         return;
@@ -188,7 +188,7 @@ async fn default_class(server: &Server) -> Outcome<Option<Value>> {
     Ok(class.map(|class| class["metadata"]["name"].clone()))
 }
 
-/// Another object that this one names.
+/// Looks up an object in the cache, then in etcd.
 async fn known(
     server: &Server,
     group: &str,
@@ -257,7 +257,7 @@ fn has_generation(kind: &str) -> bool {
     KINDS.contains(&kind)
 }
 
-/// What is wrong with an object, beyond what every object has.
+/// Kind-specific validation, in addition to that of the metadata.
 pub(crate) fn check(object: &Value, before: Option<&Value>) -> Vec<Cause> {
     checks::check(object, before)
 }

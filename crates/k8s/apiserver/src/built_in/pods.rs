@@ -1,7 +1,8 @@
-//! What admission gives a new pod (`plugin/pkg/admission/{serviceaccount,priority,defaulttolerationseconds}`).
+//! Admission for new pods
+//! (`plugin/pkg/admission/{serviceaccount,priority,defaulttolerationseconds}`).
 //!
-//! Left out: limit ranges, quotas and pod security. The service account `default` is taken for granted, since the
-//! controller manager would have made it.
+//! Left out: limit ranges, quotas and pod security. The `default` service account is assumed to
+//! exist, since the controller manager would create it.
 
 use apimachinery::kinds::quantity;
 use apimachinery::{Value, status::Status};
@@ -43,7 +44,7 @@ fn forbidden(place: &Place<'_>, why: &str) -> Status {
     place.resource.named.forbidden(place.name, why)
 }
 
-/// A pod speaks to the API server with a token, which comes with a volume.
+/// Sets the pod's service account and mounts its token volume.
 async fn account(place: &Place<'_>, pod: &mut Value) -> Outcome<()> {
     let given = pod["spec"].get("serviceAccountName").and_then(Value::as_str).unwrap_or_default();
     let name = if given.is_empty() { "default" } else { given }.to_string();
@@ -170,7 +171,7 @@ fn tolerations(spec: &mut Value) {
     }
 }
 
-/// Who has to go first when a node runs out of memory (`apis/core/v1/helper/qos`).
+/// The QoS class (`apis/core/v1/helper/qos`).
 fn quality(spec: &Value) -> &'static str {
     let lists = ["containers", "initContainers"].map(|name| spec[name].as_array());
     let (mut has_any, mut has_all) = (false, true);
@@ -198,7 +199,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn quality_follows_from_requests_and_limits() {
+    fn qos_class_follows_from_requests_and_limits() {
         let pod = |resources: Value| json!({ "containers": [{ "resources": resources }] });
         let all = json!({ "cpu": "1", "memory": "1Gi" });
         assert_eq!(quality(&pod(json!({}))), "BestEffort");

@@ -1,8 +1,9 @@
-//! Addresses and ports of services (`pkg/registry/core/service/{storage,ipallocator,portallocator}`).
+//! Allocates cluster IPs and node ports
+//! (`pkg/registry/core/service/{storage,ipallocator,portallocator}`).
 //!
-//! An address is taken by writing an `IPAddress` first. Ports are looked up among the services that are known, and
-//! `ranges/servicenodeports` is brought up to date behind each change, as the real one's repair does. Left out: a
-//! second address family, health check ports, and address ranges beside the first.
+//! An IP is allocated by creating an `IPAddress` first. Used ports are found from the cached
+//! services, and `ranges/servicenodeports` is updated after each change, like upstream's repair
+//! loop. Left out: dual stack, health check ports, and additional service CIDRs.
 
 use core::net::Ipv4Addr;
 use std::collections::BTreeSet;
@@ -22,13 +23,13 @@ use crate::storage::{self, Form};
 pub(crate) const RANGE: &str = "10.96.0.0/12";
 const BASE: u32 = 10 << 24 | 96 << 16;
 const ADDRESSES: u32 = 1 << 20;
-/// The first ones are for those who ask for a certain one.
+/// The first addresses are reserved for explicit requests.
 const FIXED_ADDRESSES: u32 = 256;
 const PORTS: std::ops::RangeInclusive<i64> = 30_000..=32_767;
 const FIXED_PORTS: u64 = 86;
 const ROUNDS_MAX: u32 = 8;
 
-/// A new service's own address, unless it has none.
+/// Allocates a cluster IP for a new service, unless it is headless or an `ExternalName`.
 pub(super) async fn begin(place: &Place<'_>, service: &mut Value) -> Outcome<()> {
     service["status"] = json!({ "loadBalancer": {} });
     let spec = &mut service["spec"];
@@ -57,7 +58,7 @@ pub(super) async fn begin(place: &Place<'_>, service: &mut Value) -> Outcome<()>
         .map_err(|cause| place.resource.named.invalid(place.name, &[cause]))
 }
 
-/// Takes that address, or any.
+/// Allocates the given address, or a random one if it is empty.
 async fn take(place: &Place<'_>, given: &str) -> Outcome<String> {
     let server = place.server;
     let refuse = |why: String| {
@@ -123,11 +124,11 @@ pub(crate) async fn write_address(
     });
     let place =
         Place { server, resource: &resource, namespace: None, name: address, subresource: "" };
-    // Not a service, so this goes no deeper.
+    // An IPAddress is not a service, so the recursion ends here.
     Ok(Box::pin(place.create(&Request::own(), object)).await?.0)
 }
 
-/// Ports on every node, for those who want them.
+/// Allocates node ports for the service types that need them.
 pub(super) fn ports(place: &Place<'_>, before: &Value, service: &mut Value) -> Result<(), Cause> {
     let spec = &mut service["spec"];
     let is_outside = match spec["type"].as_str() {
@@ -180,7 +181,7 @@ fn of(service: &Value) -> impl Iterator<Item = i64> {
     ports.filter_map(|port| port["nodePort"].as_i64()).filter(|port| *port != 0)
 }
 
-/// What a service keeps though an update does not name it.
+/// Keeps the allocated values that an update omits.
 pub(super) fn revise(place: &Place<'_>, before: &Value, service: &mut Value) -> Result<(), Cause> {
     let (old, new) = (&before["spec"], &mut service["spec"]);
     if new["type"] == "ExternalName" || old["type"] == "ExternalName" {
@@ -205,7 +206,7 @@ pub(super) fn revise(place: &Place<'_>, before: &Value, service: &mut Value) -> 
     ports(place, before, service)
 }
 
-/// Gives back what a service had that is gone, or that never came to be.
+/// Releases the IP and ports of a service that was deleted or could not be created.
 pub(super) async fn end(place: &Place<'_>, service: &Value) {
     let address = service["spec"]["clusterIP"].as_str().unwrap_or_default();
     let addresses = place.server.registry.get("networking.k8s.io", "v1", "ipaddresses");
@@ -222,7 +223,7 @@ pub(super) async fn end(place: &Place<'_>, service: &Value) {
     changed(place, &Value::Null, service).await;
 }
 
-/// Writes down which node ports are taken.
+/// Updates the node port bitmap if the service's ports changed.
 pub(super) async fn changed(place: &Place<'_>, before: &Value, service: &Value) {
     if of(before).eq(of(service)) {
         return;
@@ -230,13 +231,13 @@ pub(super) async fn changed(place: &Place<'_>, before: &Value, service: &Value) 
     let _ = write_taken_ports(place.server).await;
 }
 
-/// Writes which ports services have taken on the nodes.
+/// Rewrites the node port bitmap from all services.
 pub(crate) async fn write_taken_ports(server: &Server) -> Outcome<()> {
     let services = super::all(server, "", "services").await?;
     write_ports(server, services.iter().flat_map(of)).await
 }
 
-/// A big number in which each taken port is a bit.
+/// The bitmap is a big-endian integer with one bit per port.
 async fn write_ports(server: &Server, taken: impl Iterator<Item = i64>) -> Outcome<()> {
     let mut bits = vec![0_u8; 346];
     for port in taken.filter(|port| PORTS.contains(port)) {
@@ -272,7 +273,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_range_has_an_end() {
+    fn the_service_cidr_excludes_its_first_and_last_address() {
         for (address, is_in) in [
             ("10.96.0.0", false),
             ("10.96.0.1", true),

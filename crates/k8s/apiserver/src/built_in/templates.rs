@@ -1,10 +1,10 @@
-//! Rules for what runs in a pod, whether it is one or a template.
+//! Validates the spec of a pod or pod template.
 
 use apimachinery::Value;
 
 use super::checks::{Causes, is_more};
 
-/// Checks the `spec` that is found at `path`. `claims` are volumes that come from elsewhere.
+/// Validates the `spec` at `path`. `claims` names volumes that are declared outside it.
 pub(super) fn check(spec: &Value, path: &str, claims: &[&str], causes: &mut Causes) {
     let mut volumes = Vec::new();
     for (at, volume) in items(&spec["volumes"]).iter().enumerate() {

@@ -1,4 +1,4 @@
-//! Objects as people write them, beside what a real server has made of them; and what it refuses.
+//! Compares defaulting, admission and validation with a real API server.
 
 use apimachinery::Value;
 use serde_json::json;
@@ -10,7 +10,7 @@ fn text<'v>(object: &'v Value, path: &str) -> &'v str {
     object.pointer(path).and_then(Value::as_str).unwrap_or_default()
 }
 
-/// A bench with what the objects of others need.
+/// A bench with the namespaces, accounts and priority classes that the fixtures need.
 fn bench() -> Bench {
     let bench = Bench::new();
     for name in ["default", "kube-system", "kube-flannel"] {
@@ -38,7 +38,7 @@ fn bench() -> Bench {
     bench
 }
 
-/// All fields that somebody has written who is no controller of a status, whoever it was.
+/// Merges the managed fields of all managers, except those of subresources.
 fn own_fields(object: &mut Value) {
     let mut all = json!({});
     for entry in object["metadata"]["managedFields"].as_array().into_iter().flatten() {
@@ -49,12 +49,12 @@ fn own_fields(object: &mut Value) {
     object["metadata"]["managedFields"] = all;
 }
 
-/// What somebody has applied becomes what was stored.
+/// Creates each object from its last applied configuration and compares it with the stored one.
 #[test]
-fn manifests_become_what_a_real_server_stores() {
+fn manifests_are_stored_as_on_a_real_server() {
     const APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
     let (bench, mut kinds, mut wrong) = (bench(), Vec::new(), Vec::new());
-    // Revisions are copies, and a node has been changed by many.
+    // ControllerRevisions are copies, and Nodes have many writers.
     let others = ["ControllerRevision", "Node"];
     let objects = measured::objects().into_iter();
     for (key, mut real) in objects.filter(|(_, object)| !others.contains(&text(object, "/kind"))) {
@@ -75,7 +75,7 @@ fn manifests_become_what_a_real_server_stores() {
         [&mut real, &mut own].into_iter().for_each(own_fields);
         measured::differences(&real, &own, &key, &mut wrong);
     }
-    // What controllers have added since is theirs.
+    // Ignore fields that controllers added later.
     wrong.retain(|text| {
         !text.contains(".status.") && !text.contains("deployment.kubernetes.io/revision")
     });
@@ -84,7 +84,7 @@ fn manifests_become_what_a_real_server_stores() {
 
 /// A pod from the template of its owner.
 #[test]
-fn pods_get_what_a_real_server_gives_them() {
+fn pod_admission_matches_a_real_server() {
     let (bench, objects, mut wrong, mut count) = (bench(), measured::objects(), Vec::new(), 0);
     for (key, mut real) in
         objects.iter().filter(|(key, _)| key.starts_with("/registry/pods/")).cloned()
@@ -99,7 +99,7 @@ fn pods_get_what_a_real_server_gives_them() {
             pod["metadata"][field] = real["metadata"][field].clone();
         }
         if owner["kind"] == "DaemonSet" {
-            // Its controller has more to say of nodes.
+            // Its controller adds node affinity and tolerations.
             for field in ["affinity", "tolerations"] {
                 pod["spec"][field] = real["spec"][field].clone();
             }
@@ -124,7 +124,7 @@ fn pods_get_what_a_real_server_gives_them() {
 }
 
 #[test]
-fn what_is_wrong_is_said_in_the_real_words() {
+fn validation_errors_match_a_real_server() {
     let bench = bench();
     let pod = |spec: Value| json!({ "apiVersion": "v1", "kind": "Pod", "metadata": { "name": "p" }, "spec": spec });
     let web = |spec: Value| {
@@ -205,7 +205,7 @@ fn what_is_wrong_is_said_in_the_real_words() {
 }
 
 #[test]
-fn some_fields_stay_as_they_are() {
+fn immutable_fields_cannot_be_changed() {
     let bench = bench();
     let deployment = |label: &str| {
         json!({
@@ -243,7 +243,7 @@ fn some_fields_stay_as_they_are() {
 }
 
 #[test]
-fn services_take_addresses_and_ports_and_give_them_back() {
+fn services_allocate_and_release_ips_and_ports() {
     let bench = bench();
     let service = |kind: &str| {
         json!({
@@ -271,7 +271,7 @@ fn services_take_addresses_and_ports_and_give_them_back() {
 
 /// The sizes of `golden/write-sequences.txt`.
 #[test]
-fn what_kubectl_creates_is_as_long_as_on_a_real_server() {
+fn stored_sizes_of_kubectl_objects_match_a_real_server() {
     let bench = bench();
     let labels = json!({ "app": "nginx" });
     let deployment = json!({
@@ -316,7 +316,7 @@ fn what_kubectl_creates_is_as_long_as_on_a_real_server() {
 }
 
 #[test]
-fn an_apply_on_the_server_creates_changes_and_leaves_alone() {
+fn server_side_apply_creates_updates_and_skips_no_ops() {
     let bench = bench();
     let web = |image: &str| {
         json!({

@@ -1,7 +1,7 @@
-//! One client of etcd: its endpoints, unary calls to one after the other, and watches (`clientv3` over gRPC).
+//! An etcd client with unary calls, watches and failover between endpoints (`clientv3` over gRPC).
 //!
-//! It complains in the words and at the pace of gRPC, since that is what people find in the log of a server whose etcd
-//! is gone. Left out: the login.
+//! It logs connection errors with gRPC's wording and timing, since users look for those lines when
+//! etcd is down. Left out: etcd authentication.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -18,7 +18,7 @@ use crate::log::Log;
 
 /// How long a request may take in all.
 const REQUEST_US: u64 = 60_000_000;
-/// Between two rounds over endpoints that refuse.
+/// The delay between rounds when all endpoints refuse connections.
 const PAUSE_US: u64 = 200_000;
 /// How long the first connection may take.
 const DIAL_US: u64 = 20_000_000;
@@ -31,17 +31,17 @@ pub(crate) struct Client {
     turn: Cell<usize>,
 }
 
-/// A member as the server knows it.
+/// One etcd endpoint.
 struct Endpoint {
     peer: Peer,
-    /// Since it cannot be reached.
+    /// The reconnect backoff, while it is unreachable.
     pause: Cell<Option<Pause>>,
 }
 
-/// Between attempts to connect: a second, and each time a good half more (gRPC's `backoff`).
+/// gRPC's reconnect `backoff`: one second, then 1.6 times longer each time.
 #[derive(Clone, Copy, Debug, Default)]
 struct Pause {
-    /// How long the last one was, before chance had a say.
+    /// The last delay, without jitter.
     last_us: u64,
     next_us: u64,
 }
@@ -58,12 +58,12 @@ impl Pause {
 
 /// One of gRPC's channels, while none of them has a connection.
 struct Channel {
-    /// Its own number, and that of its connection.
+    /// The channel and subchannel numbers.
     numbers: (u32, u32),
     pause: Pause,
 }
 
-/// What the server's own requests go by.
+/// The channel used for the server's own requests.
 const OWN: (u32, u32) = (5, 6);
 
 impl Channel {
@@ -72,7 +72,7 @@ impl Channel {
     }
 }
 
-/// An error of the connection as gRPC tells it.
+/// A connection error in gRPC's wording.
 fn in_grpc(why: &DialError) -> String {
     match why {
         DialError::Dial(text) => format!("transport: Error while dialing: {text}"),
@@ -84,7 +84,7 @@ fn in_grpc(why: &DialError) -> String {
 }
 
 impl Client {
-    /// From the members' URLs, with what the server's files say of TLS.
+    /// Creates a client from endpoint URLs and the server's TLS settings.
     pub(crate) fn new(
         kernel: Rc<dyn Kernel>,
         urls: &[String],
@@ -100,13 +100,13 @@ impl Client {
         Client { kernel, log, endpoints: urls.iter().map(endpoint).collect(), turn: Cell::new(0) }
     }
 
-    /// Resolves once one of the endpoints can be called.
+    /// Resolves once one of the endpoints is connected.
     ///
     /// # Errors
-    /// Nobody has taken a connection in the time that the real client gives them.
+    /// No endpoint accepted a connection within the real client's dial timeout.
     pub(crate) async fn ready(&self) -> Result<(), String> {
         let until_us = self.kernel.now_us() + DIAL_US;
-        // Two channels are there to ask how etcd is.
+        // Two of the channels are for etcd health checks.
         let mut channels = [Channel::new((1, 3)), Channel::new((2, 4)), Channel::new(OWN)];
         loop {
             let next = channels.iter_mut().min_by_key(|channel| channel.pause.next_us);
@@ -151,7 +151,7 @@ impl Client {
         &self.endpoints[self.turn.get() % self.endpoints.len()]
     }
 
-    /// That endpoint is no good: the next one has its turn, unless somebody else has seen to that.
+    /// Fails over to the next endpoint, unless another task already has.
     fn pass_on(&self, turn: usize) {
         if self.turn.get() == turn {
             self.endpoint().peer.forget();
@@ -159,7 +159,7 @@ impl Client {
         }
     }
 
-    /// Nobody takes a connection. The real client tries less and less often, and says so each time.
+    /// Logs a refused connection once per backoff interval, as the real client does.
     async fn refused(&self, endpoint: &Endpoint, why: &DialError) {
         let mut pause = endpoint.pause.get().unwrap_or_default();
         if pause.next_us <= self.kernel.now_us() {
@@ -207,14 +207,14 @@ impl Client {
         Err(Failure::TimedOut)
     }
 
-    /// A stream of watches, and whose turn it was. It goes by the connection that an earlier request has made.
+    /// Opens a watch stream on the current endpoint's existing connection. Also returns its `turn`.
     pub(super) fn watch(&self) -> (Box<dyn Stream>, usize) {
         let metadata = Metadata { require_leader: true, ..Metadata::default() };
         let stream = self.endpoint().peer.open(&*self.kernel, method::watch::WATCH, metadata);
         (stream, self.turn.get())
     }
 
-    /// That stream has ended. Resolves once there is a connection for the next one, which goes elsewhere.
+    /// Fails over after a stream has ended. Resolves once an endpoint is connected.
     pub(super) async fn watch_again(&self, turn: usize) {
         self.pass_on(turn);
         loop {

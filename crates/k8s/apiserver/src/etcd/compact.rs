@@ -1,7 +1,8 @@
-//! Compaction (`storage/etcd3/compact.go`): every few minutes the history before the last look is dropped.
+//! Compaction (`storage/etcd3/compact.go`): each interval, compacts to the revision seen one
+//! interval earlier.
 //!
-//! Servers agree on who does it by a key that stands outside of `/registry`: whoever finds it in the version that it
-//! has seen last writes the next one.
+//! Servers coordinate through a key outside `/registry`. The one whose compare-and-swap on the
+//! key's version succeeds does the compaction.
 
 use std::rc::Rc;
 
@@ -19,7 +20,7 @@ use crate::serve::Server;
 
 const KEY: Bytes = Bytes::from_static(b"compact_rev_key");
 
-/// What a server has seen at its last look.
+/// The state that a server saw in the previous round.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct Seen {
     /// Of the key.
@@ -74,7 +75,7 @@ async fn compact(etcd: &Etcd, client: &Client, seen: Seen) -> Result<Seen, Failu
         });
         return Ok(Seen { version: there.map_or(0, |kv| kv.version), revision });
     }
-    // Nothing is older than the first look.
+    // The first round has no earlier revision to compact to.
     if seen.revision != 0 {
         let request = CompactionRequest { revision: seen.revision, ..CompactionRequest::default() };
         let _: CompactionResponse = client.call(method::kv::COMPACT, &request).await?;

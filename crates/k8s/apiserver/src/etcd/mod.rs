@@ -1,5 +1,5 @@
-//! What the API server knows of etcd (`storage/storagebackend`): a client for each cluster that it uses, how values
-//! are encrypted there, and the leases of what ends by itself.
+//! The API server's storage backend (`storage/storagebackend`): a client for each etcd cluster,
+//! encryption at rest, and leases for keys with a TTL.
 
 mod client;
 mod compact;
@@ -36,25 +36,25 @@ pub(crate) struct Etcd {
     events: Cell<Option<Shared>>,
 }
 
-/// What flags say of etcd.
+/// The etcd settings from the command line.
 pub(crate) struct Settings {
-    /// With what all keys begin: `/registry`.
+    /// The prefix of all keys: `/registry`.
     pub(crate) prefix: String,
     pub(crate) log: Log,
-    /// How values are kept there.
+    /// Encryption at rest.
     pub(crate) vault: Vault,
-    /// All kinds as JSON, not only those that have no other form.
+    /// Store all kinds as JSON instead of protobuf.
     pub(crate) keeps_json: bool,
     /// Lists come from the watch cache.
     pub(crate) has_cache: bool,
-    /// Clients of their own for keys that begin so (`--etcd-servers-overrides`).
+    /// Separate clients by key prefix (`--etcd-servers-overrides`).
     pub(crate) others: Vec<(String, Rc<Client>)>,
-    /// How long it may take to tell that it lives, and that it is ready.
+    /// The timeouts of the health and readiness checks.
     pub(crate) health_us: u64,
     pub(crate) ready_us: u64,
     /// How long events stay.
     pub(crate) event_ttl_s: i64,
-    /// How long one lease is good for new events.
+    /// How long one lease is reused for new events.
     pub(crate) lease_reuse_s: i64,
 }
 
@@ -75,7 +75,7 @@ impl Default for Settings {
     }
 }
 
-/// A lease of etcd that many events share, since one for each would be a load of its own.
+/// An etcd lease shared by many events, since one lease per event would be expensive.
 #[derive(Clone, Copy)]
 struct Shared {
     id: i64,
@@ -85,17 +85,17 @@ struct Shared {
 
 const LEASE_KEYS_MAX: u32 = 1_000;
 
-/// Why etcd has not done something.
+/// Why an etcd request failed.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Failure {
-    /// Its own words.
+    /// etcd returned an error.
     Status(proto::Status),
-    /// Nobody has answered in time.
+    /// No endpoint answered in time.
     TimedOut,
 }
 
 impl Failure {
-    /// As somebody hears it who has asked the API server.
+    /// The error as the API server returns it to its client.
     pub(crate) fn told(&self) -> Status {
         match self {
             Failure::Status(status) => Status::new(500, "", status.message.clone()),
@@ -118,14 +118,14 @@ impl Etcd {
         &self.settings.vault
     }
 
-    /// Of the cluster that has a key.
+    /// The client for the cluster that holds a key.
     fn client(&self, key: &[u8]) -> &Client {
         let own =
             self.settings.others.iter().find(|(prefix, _)| key.starts_with(prefix.as_bytes()));
         own.map_or(&self.main, |(_, client)| client)
     }
 
-    /// All of them, each once.
+    /// All distinct clients.
     fn clients(&self) -> impl Iterator<Item = &Client> {
         let others = self.settings.others.iter().map(|(_, client)| client);
         let is_first = |(at, client): &(usize, &Rc<Client>)| {
@@ -141,9 +141,9 @@ impl Etcd {
         answer
     }
 
-    /// What etcd refuses while somebody waits for an answer stands in the log, too (`responsewriters/status.go`).
+    /// Logs etcd errors that occur while serving a request (`responsewriters/status.go`).
     async fn note<A>(&self, answer: &Result<A, Failure>) {
-        // A revision that is no more has an answer of its own.
+        // A compacted revision is handled separately.
         if let Err(Failure::Status(status)) = answer
             && status.message.starts_with("etcdserver: ")
             && status.code != Code::OutOfRange
@@ -161,7 +161,7 @@ impl Etcd {
         }
     }
 
-    /// Whether it answers in time.
+    /// Checks that etcd answers a read within the timeout.
     pub(crate) async fn probe(&self, key: &str, timeout_us: u64) -> Result<(), String> {
         let request = RangeRequest { key: key.to_string().into(), ..RangeRequest::default() };
         let until_us = self.kernel.now_us() + timeout_us;
@@ -188,12 +188,12 @@ impl Etcd {
         Ok(answer)
     }
 
-    /// A watch has told of a write.
+    /// Records a write seen by a watch.
     pub(crate) fn heard(&self, write: WriteView) {
         self.audit.heard(&self.settings.prefix, write);
     }
 
-    /// A new lease for what is to be written at that key.
+    /// Grants a lease in the cluster that holds `key`.
     pub(crate) async fn lease(&self, key: &str, ttl_s: i64) -> Result<i64, Failure> {
         let request = LeaseGrantRequest { ttl: ttl_s, id: 0 };
         let client = self.client(key.as_bytes());
@@ -209,7 +209,7 @@ impl Etcd {
         let lease = match self.events.get().filter(fits) {
             Some(lease) => Shared { keys: lease.keys + 1, ..lease },
             None => {
-                // The last event that shares it stays as long as the first is to stay.
+                // Extend the TTL so that the last event on this lease also gets its full lifetime.
                 let ttl_s = self.settings.event_ttl_s;
                 let reuse_s = self.settings.lease_reuse_s.min(ttl_s / 20);
                 let id = self.lease(key, ttl_s + reuse_s).await?;
@@ -222,7 +222,7 @@ impl Etcd {
     }
 }
 
-/// The first of an answer and that moment.
+/// Runs `work` with a deadline; `None` on timeout.
 pub(crate) async fn within<T>(
     kernel: &Rc<dyn Kernel>,
     until_us: u64,

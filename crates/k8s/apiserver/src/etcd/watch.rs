@@ -1,8 +1,8 @@
-//! A watch of all keys that begin alike, which outlives its connection (`clientv3/watch.go`).
+//! A prefix watch that resumes after a lost connection (`clientv3/watch.go`).
 //!
-//! It goes on at the next revision that it waits for, at whichever member can be reached. In an etcd that was restored
-//! from a snapshot that revision may be still to come: then the watch hears nothing until etcd has caught up, and
-//! nobody tells it so. Only a compaction ends it.
+//! It resumes at its next revision on any reachable member. After a snapshot restore that revision
+//! may be in the future: the watch then receives nothing, without any error, until etcd catches up.
+//! Only a compaction ends it.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -24,22 +24,22 @@ pub(crate) struct Watch {
     stream: RefCell<Option<(Rc<dyn Stream>, usize)>>,
 }
 
-/// Why a watch has ended that the client does not begin again by itself.
+/// A watch error that the client does not retry by itself.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Over {
-    /// What it waits for is forgotten.
+    /// The next revision has been compacted.
     Compacted,
-    /// In etcd's words.
+    /// etcd's error message.
     Failed(String),
 }
 
 impl Watch {
-    /// Of what happens after a revision.
+    /// Watches the changes after revision `after`.
     pub(crate) fn new(prefix: String, after: i64) -> Watch {
         Watch { prefix, next: Cell::new(after + 1), stream: RefCell::default() }
     }
 
-    /// What etcd says next. After an error it may be asked again, and begins anew.
+    /// The next watch response. Calling it again after an error restarts the watch.
     pub(crate) async fn next(&self, etcd: &Etcd) -> Result<WatchResponse, Over> {
         let client = etcd.client(self.prefix.as_bytes());
         loop {
@@ -72,7 +72,7 @@ impl Watch {
         }
     }
 
-    /// Asks how far etcd is. It answers only a watch that has come so far.
+    /// Requests a progress notification. etcd only answers if the watch is synced.
     pub(crate) fn ask_progress(&self) {
         if let Some((stream, _)) = &*self.stream.borrow() {
             send(&**stream, RequestUnion::ProgressRequest(WatchProgressRequest {}));
@@ -102,7 +102,7 @@ impl Watch {
         let last = response.events.last().and_then(|event| event.kv.as_ref());
         let seen = match last {
             Some(kv) => kv.mod_revision,
-            // As it is created it hears a revision that it may not have reached.
+            // The header of the creation response may be ahead of this watch.
             None if response.created => return,
             None => response.header.map_or(0, |header| header.revision),
         };
@@ -110,7 +110,7 @@ impl Watch {
     }
 }
 
-/// What the client does not get over by opening another stream (`isHaltErr`, and that nobody leads).
+/// The errors that reopening the stream does not fix (`isHaltErr`, and "no leader").
 fn over(why: CallResult) -> Option<Over> {
     match why {
         CallResult::ConnectionLost | CallResult::Refused => None,
@@ -133,7 +133,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_watch_gets_over_a_lost_connection_and_not_over_a_lost_leader() {
+    fn a_watch_survives_a_lost_connection_but_not_a_lost_leader() {
         let status = |code| CallResult::Reply(Err(proto::Status::new(code, "why")));
         for why in [
             CallResult::ConnectionLost,

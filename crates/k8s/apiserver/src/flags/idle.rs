@@ -1,7 +1,7 @@
-//! The flags of `kube-apiserver` that have nothing to change in the lab, by what they hold.
+//! The `kube-apiserver` flags that have no effect in the lab, grouped by type.
 //!
-//! They are read and checked like the others, so that a manifest of kubeadm's works as it is, and the program says
-//! that they change nothing.
+//! They are parsed and validated so that kubeadm's manifest works unchanged. The server logs that
+//! they have no effect.
 
 use golang::pflag::{Kind, Spec};
 

@@ -44,16 +44,16 @@ const OWN: &[Spec] = &[
     Spec::new("watch-cache", Kind::Bool, "true", ""),
 ];
 
-/// What a program was told.
+/// The parsed command line.
 #[derive(Debug)]
 pub(crate) struct Flags(FlagSet);
 
-/// Why a program does not begin.
+/// Why the program cannot start.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Unfit {
-    /// Its words are no flags, which it says behind `Error: `.
+    /// A flag parsing error, printed after `Error: `.
     Words(String),
-    /// They do not fit together, which is a line of its log.
+    /// A validation error, printed as a log line.
     Options(String),
 }
 
@@ -128,7 +128,7 @@ impl Flags {
         wrong
     }
 
-    /// Those that were given and change nothing.
+    /// The flags that were given but have no effect.
     pub(crate) fn idle(&self) -> Vec<&'static str> {
         IDLE.iter().map(|spec| spec.name).filter(|name| self.0.changed(name)).collect()
     }
@@ -153,7 +153,7 @@ impl Flags {
         self.0.slice("etcd-servers")
     }
 
-    /// Servers of their own for some resources: group, resource and URLs. None if it makes no sense.
+    /// Parses `--etcd-servers-overrides`. `None` if it is malformed.
     pub(crate) fn overrides(&self) -> Option<Vec<Override>> {
         let read = |text: &String| {
             let (resource, servers) = text.split_once('#')?;
@@ -169,12 +169,12 @@ impl Flags {
         self.0.bool(name)
     }
 
-    /// Whether the encryption's file is looked at again and again.
+    /// Whether the encryption configuration is reloaded automatically.
     pub(crate) fn reloads(&self) -> bool {
         self.0.bool("encryption-provider-config-automatic-reload")
     }
 
-    /// How it is decided who may do what.
+    /// The authorization modes.
     pub(crate) fn modes(&self) -> Vec<Mode> {
         Mode::read(&self.0.slice("authorization-mode")).unwrap_or_default()
     }

@@ -1,4 +1,4 @@
-//! New objects.
+//! Creating objects.
 
 use apimachinery::Value;
 use apimachinery::status::Status;
@@ -35,7 +35,8 @@ impl Place<'_> {
         Ok((self.admit(request, object).await?, warnings))
     }
 
-    /// Nothing can be in a namespace that is not there (`NamespaceLifecycle`), where there are namespaces.
+    /// Rejects objects in a missing or terminating namespace (`NamespaceLifecycle`), if this server
+    /// has namespaces.
     pub(super) async fn check_namespace(&self) -> Outcome<()> {
         let all = self.server.registry.get("", "v1", "namespaces");
         let (Some(resource), Some(name)) = (all, self.namespace) else { return Ok(()) };
@@ -61,7 +62,7 @@ impl Place<'_> {
         Err(Status::new(403, "Forbidden", message))
     }
 
-    /// A namespace as the cache has it, which may get a moment to hear of a new one; None where only etcd knows.
+    /// The cached namespace, after a short wait if it is missing. `None` if etcd must be asked.
     async fn remembered(&self) -> Option<Value> {
         let cache = &self.resource.cache;
         let known = || cache.get(&self.key()).and_then(|stored| self.object(&stored).ok());
@@ -73,11 +74,11 @@ impl Place<'_> {
         known().filter(|namespace| !is_ending || namespace["status"]["phase"] != "Active")
     }
 
-    /// Nobody has written down what the server adds now.
+    /// Admits, validates and stores a new object. Fields added from here on have no manager.
     pub(super) async fn admit(&self, request: &Request, mut object: Value) -> Outcome<Value> {
         if self.is_built_in() {
             built_in::admit(self, &mut object).await?;
-            // A request for a certificate says who asks.
+            // A CertificateSigningRequest records its requester.
             if object["kind"] == "CertificateSigningRequest" && request.user.is_known() {
                 object["spec"]["username"] = request.user.name.as_str().into();
                 object["spec"]["groups"] = json!(request.user.groups);
@@ -127,7 +128,7 @@ impl Place<'_> {
         }
     }
 
-    /// What nobody but the server says of a new object.
+    /// Sets the server-generated metadata of a new object.
     pub(super) fn begin(&self, object: &mut Value) {
         let kernel = &self.server.kernel;
         let (uid, now, name) = (meta::uid(kernel), meta::now(kernel), self.name);

@@ -1,4 +1,4 @@
-//! Deleting, which may take its time.
+//! Deleting objects, including graceful deletion and finalizers.
 
 use apimachinery::Value;
 use apimachinery::status::Status;
@@ -14,15 +14,15 @@ use super::*;
 const IMMORTAL: [&str; 3] = ["default", "kube-public", "kube-system"];
 
 impl Place<'_> {
-    /// What `kubectl drain` asks for. Budgets for disruptions are not looked at.
+    /// The eviction that `kubectl drain` requests. PodDisruptionBudgets are not checked.
     pub(crate) async fn evict(&self, request: &Request) -> Outcome<Value> {
         let options = DeleteOptions::of_eviction(request, self.name)?;
         Place { subresource: "", ..*self }.delete(&options).await?;
         Ok(Status::new(201, "", "").to_json())
     }
 
-    /// Takes away a value that cannot be read, and only such a one (`corrupt_obj_deleter.go`). Nobody knows its
-    /// finalizers or what it owns, so nothing waits and nothing is cleared up.
+    /// Deletes a value only if it is unreadable (`corrupt_obj_deleter.go`). Its finalizers and
+    /// dependents are unknown, so there is no waiting and no cleanup.
     pub(crate) async fn delete_corrupt(&self, options: &DeleteOptions) -> Outcome<Value> {
         let (etcd, key, named) = (&self.server.etcd, self.key(), &self.resource.named);
         for _ in 0..ROUNDS_MAX {
@@ -90,7 +90,7 @@ impl Place<'_> {
                 return Ok(Next::Delete);
             }
             fields.insert("finalizers".into(), finalizers.into());
-            // One that had time to end has none any more.
+            // The grace period is already zero, so nothing changes.
             if before["metadata"]["deletionGracePeriodSeconds"] == 0 {
                 return Ok(Next::Put(before.clone()));
             }

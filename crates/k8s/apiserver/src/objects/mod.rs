@@ -1,5 +1,5 @@
-//! The verbs for one object (`registry/generic/registry/store.go`): what the real one checks, fills in and refuses,
-//! in its order, and the writes with a condition that make two editors meet.
+//! Single-object verbs (`registry/generic/registry/store.go`): validation and defaulting in
+//! upstream's order, and conditional writes for optimistic concurrency.
 
 mod create;
 mod delete;
@@ -24,7 +24,7 @@ use crate::{built_in, meta};
 
 pub(crate) use options::DeleteOptions;
 
-/// Rounds of a write that others get ahead of.
+/// The maximum number of attempts at a write that keeps conflicting.
 const ROUNDS_MAX: u32 = 5;
 const OF_PATCHES: &str = "the body of the request was in an unknown format - accepted media types include: \
     application/json-patch+json, application/merge-patch+json, application/apply-patch+yaml";
@@ -39,7 +39,7 @@ pub(crate) struct Place<'s> {
     pub(crate) subresource: &'s str,
 }
 
-/// What becomes of an object.
+/// The action to take on an object.
 pub(crate) enum Next {
     Put(Value),
     Delete,
@@ -50,7 +50,7 @@ impl Place<'_> {
         self.server.prefix.clone() + &self.short_key()
     }
 
-    /// Some errors name it so.
+    /// The key without the etcd prefix, as some errors show it.
     fn short_key(&self) -> String {
         let namespace = self.namespace.map(|namespace| format!("/{namespace}")).unwrap_or_default();
         format!("{}{namespace}/{}", self.resource.dir, self.name)
@@ -78,7 +78,7 @@ impl Place<'_> {
         }
     }
 
-    /// What etcd has now.
+    /// Reads the current value from etcd.
     async fn stored(&self) -> Outcome<Stored> {
         let stored = storage::get(&self.server.etcd, &self.key(), self.resource.form).await;
         stored
@@ -86,7 +86,7 @@ impl Place<'_> {
             .ok_or_else(|| self.resource.named.not_found(self.name))
     }
 
-    /// What is stored is not what the request takes it for.
+    /// The conflict error for a stored object that fails the request's preconditions.
     fn invalid_object(&self, why: &str) -> Status {
         let why = format!(
             "StorageError: invalid object, Code: 4, Key: {}, ResourceVersion: 0, AdditionalErrorMsg: {why}",
@@ -103,7 +103,7 @@ impl Place<'_> {
         }
     }
 
-    /// Replaces an object by what `change` makes of it, and tries again while others get ahead.
+    /// Replaces an object with the result of `change`, retrying on conflicts.
     pub(crate) async fn change(
         &self,
         is_dry: bool,
@@ -111,7 +111,7 @@ impl Place<'_> {
     ) -> Outcome<Value> {
         let (server, key) = (self.server, self.key());
         let mut known = self.resource.cache.get(&key);
-        // What the cache says may be old.
+        // The cached object may be stale.
         let mut is_sure = false;
         for _ in 0..ROUNDS_MAX {
             let stored = match known.take() {
@@ -170,14 +170,14 @@ impl Place<'_> {
     }
 }
 
-/// The type of a patch that is an object.
+/// The content type of a server-side apply.
 const APPLY: &str = "application/apply-patch+yaml";
 
 pub(crate) fn nothing_there() -> Status {
     Status::new(404, "NotFound", "the server could not find the requested resource")
 }
 
-/// An object that is on its way out takes no more of them.
+/// Rejects finalizers added to an object that is being deleted.
 fn new_finalizers(before: &Value, new: &Value) -> Option<Cause> {
     if before["metadata"]["deletionTimestamp"].is_null() {
         return None;

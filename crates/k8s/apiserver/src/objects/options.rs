@@ -1,4 +1,4 @@
-//! `DeleteOptions`: where a request has them (`endpoints/handlers/delete.go`), and which of them do not go together.
+//! Parses and validates `DeleteOptions` (`endpoints/handlers/delete.go`).
 
 use apimachinery::Value;
 use apimachinery::json::compact;
@@ -23,7 +23,7 @@ const POLICIES: [&str; 3] = ["Foreground", "Background", "Orphan"];
 pub(crate) struct DeleteOptions(pub(super) Value);
 
 impl DeleteOptions {
-    /// Those of the body; only without one does the query count.
+    /// Reads the options from the body, or from the query if there is no body.
     pub(crate) fn of(request: &Request) -> Outcome<DeleteOptions> {
         if !request.body().is_empty() {
             return DeleteOptions::read(&request.json()?);
@@ -43,7 +43,7 @@ impl DeleteOptions {
         DeleteOptions::read(&given)
     }
 
-    /// Null is as good as none.
+    /// Null is treated as no options.
     fn read(given: &Value) -> Outcome<DeleteOptions> {
         let options = DeleteOptions(typed_part(KIND, given).map_err(bad_request)?);
         let is_set = |name: &&str| !options.0[name].is_null();
@@ -70,7 +70,7 @@ impl DeleteOptions {
         if causes.is_empty() { Ok(options) } else { Err(invalid(&causes)) }
     }
 
-    /// The same for all objects of a list.
+    /// The options of a collection delete.
     pub(crate) fn of_collection(request: &Request) -> Outcome<DeleteOptions> {
         let options = DeleteOptions::of(request)?;
         if options.is_unsafe() {
@@ -80,7 +80,7 @@ impl DeleteOptions {
         Ok(options)
     }
 
-    /// Those inside an `Eviction`, which may be a dry run by its query too.
+    /// The options inside an `Eviction`. Its query may also request a dry run.
     pub(super) fn of_eviction(request: &Request, pod: &str) -> Outcome<DeleteOptions> {
         let mut options = DeleteOptions::read(&request.json()?["deleteOptions"])?;
         if options.is_unsafe() {
@@ -102,7 +102,7 @@ impl DeleteOptions {
         !self.0["dryRun"][0].is_null()
     }
 
-    /// What keeps the object until the garbage collector has seen to those that it owns.
+    /// The finalizer that keeps the object until the garbage collector has handled its dependents.
     pub(super) fn finalizer(&self) -> Option<&'static str> {
         match self.0[POLICY].as_str() {
             Some("Foreground") => Some("foregroundDeletion"),

@@ -1,4 +1,4 @@
-//! Bodies: what they may hold, and what is wrong with them.
+//! Decodes and validates request bodies.
 
 use apimachinery::Value;
 use apimachinery::kinds::{into_typed, unknown};
@@ -13,15 +13,15 @@ use crate::{built_in, definitions, meta};
 use super::*;
 
 impl Place<'_> {
-    /// A body as an object of this resource: its kind is right, defaults are filled in, and unknown fields are gone
-    /// or refused.
+    /// Decodes a body as an object of this resource: checks its kind, fills in defaults, and drops
+    /// or rejects unknown fields.
     pub(super) fn read(
         &self,
         request: &Request,
         mut object: Value,
     ) -> Outcome<(Value, Vec<String>)> {
         let (kind, version) = (&self.resource.named.kind, self.resource.api_version());
-        // The path says what a built-in kind's body leaves out.
+        // For built-in kinds, a missing kind or version is taken from the path.
         if let Some(fields) = object.as_object_mut().filter(|_| self.resource.kind().is_some()) {
             fields.entry("kind").or_insert_with(|| kind.as_str().into());
             fields.entry("apiVersion").or_insert_with(|| version.as_str().into());
@@ -60,7 +60,7 @@ impl Place<'_> {
         Ok((object, if is_told { texts } else { Vec::new() }))
     }
 
-    /// Takes away what its type has not, and tells where that was.
+    /// Removes unknown fields and returns their paths.
     pub(super) fn known_fields(&self, object: &mut Value) -> Outcome<Vec<String>> {
         let Some(kind) = self.resource.kind() else {
             return Ok(schema::prune(object, &self.resource.schema));
@@ -71,7 +71,7 @@ impl Place<'_> {
         Ok(unknown)
     }
 
-    /// What is wrong with an object, also beside the one that it replaces.
+    /// Validates an object, and an update against the object it replaces.
     pub(super) fn check(&self, object: &Value, before: Option<&Value>) -> Outcome<()> {
         let mut causes = meta::check(object);
         if let Some(before) = before {
@@ -83,7 +83,7 @@ impl Place<'_> {
         } else if self.resource.form == Form::BuiltIn {
             causes.extend(built_in::check(object, before));
         }
-        // What was wrong before and has not changed is no reason to refuse something else.
+        // Ratcheting: an invalid field that has not changed does not block the update.
         if let Some(before) = before {
             causes.retain(|cause| {
                 let (old, new) = (at(before, &cause.field), at(object, &cause.field));
@@ -96,7 +96,7 @@ impl Place<'_> {
         }
     }
 
-    /// What somebody applies is theirs without the defaults.
+    /// Decodes an apply configuration without defaults, so the manager owns only the fields it set.
     pub(super) fn read_config(
         &self,
         request: &Request,

@@ -1,4 +1,4 @@
-//! `Scale`: the number of replicas of whatever has one.
+//! The `scale` subresource.
 
 use apimachinery::Value;
 use apimachinery::kinds::typed_part;

@@ -1,4 +1,4 @@
-//! What only one kind has: a pod's node, and a namespace's end.
+//! Kind-specific subresources: `pods/binding` and `namespaces/finalize`.
 
 use apimachinery::Value;
 use serde_json::json;
@@ -11,7 +11,7 @@ use crate::request::Request;
 use super::*;
 
 impl Place<'_> {
-    /// `pods/binding`: a scheduler has found a node.
+    /// `pods/binding`: assigns a pod to a node.
     pub(crate) async fn bind(&self, request: &Request, binding: &Value) -> Outcome<Value> {
         let node = &binding["target"]["name"];
         let bound = self.change(request.is_dry(), |before| {
@@ -33,7 +33,7 @@ impl Place<'_> {
         Ok(json!({ "kind": "Status", "apiVersion": "v1", "metadata": {}, "status": "Success" }))
     }
 
-    /// `namespaces/finalize`: nothing is in it any more.
+    /// `namespaces/finalize`: updates the finalizers once the namespace is empty.
     pub(crate) async fn finalize(&self, request: &Request, namespace: &Value) -> Outcome<Value> {
         let finalizers = &namespace["spec"]["finalizers"];
         let merge = |before: &Value| {

@@ -12,7 +12,8 @@ use crate::{built_in, endings, meta};
 use super::*;
 
 impl Place<'_> {
-    /// What of `new` may take the place of `before`.
+    /// Validates an update from `before` to `new`, and decides whether to store or delete the
+    /// object.
     pub(super) fn merged(
         &self,
         request: &Request,
@@ -57,7 +58,7 @@ impl Place<'_> {
             };
         }
         self.keep_halves(before, &mut new);
-        // An apply has said already what is whose.
+        // An apply has already updated the managed fields.
         if request.header("Content-Type") != APPLY {
             fields::update(before, &mut new, &self.manager(request));
         }
@@ -73,7 +74,8 @@ impl Place<'_> {
         Ok(if is_over { Next::Delete } else { Next::Put(new) })
     }
 
-    /// Whoever writes the object leaves its status, and the other way round; a new spec is a new generation.
+    /// An object update keeps the old status, and a status update keeps the rest. A spec change
+    /// increments the generation.
     pub(super) fn keep_halves(&self, before: &Value, new: &mut Value) {
         if self.subresource == "status" {
             let mut kept = before.clone();

@@ -1,10 +1,10 @@
-//! A horizontal pod autoscaler's row: each measure beside its target.
+//! The row of a HorizontalPodAutoscaler: each metric with its target.
 
 use apimachinery::Value;
 
 use super::{NONE, Object, UNKNOWN, UNSET, first, int, items, text, text_or};
 
-/// Measures that a row names before it only counts.
+/// The number of metrics listed before the rest are summarised.
 const SHOWN_MAX: usize = 2;
 
 pub(super) fn autoscaler(of: &Object<'_>) -> Vec<Value> {

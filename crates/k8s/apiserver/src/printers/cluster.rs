@@ -1,4 +1,4 @@
-//! Rows of nodes, events, and what only holds data.
+//! Rows of nodes, events, and plain data kinds such as ConfigMaps.
 
 use std::collections::BTreeSet;
 
@@ -160,7 +160,7 @@ pub(super) fn event(of: &Object<'_>) -> Vec<Value> {
     ]
 }
 
-/// What has become of a claim for a device.
+/// The state of a ResourceClaim.
 fn claim(of: &Object<'_>) -> String {
     let is_allocated = !of.status["allocation"].is_null();
     let is_reserved = is_allocated && !items(&of.status["reservedFor"]).is_empty();

@@ -1,8 +1,7 @@
-//! The tables of the built-in kinds (`pkg/printers/internalversion/printers.go`): columns, and what each object has
-//! in them.
+//! Table columns and rows of the built-in kinds (`pkg/printers/internalversion/printers.go`).
 //!
-//! The real server always fills in the columns of `-o wide` too, and the client picks. Left out: the descriptions of
-//! columns, which no output shows, and the rows' conditions.
+//! The server always includes the `-o wide` columns, and the client selects. Left out: column
+//! descriptions, which no output shows, and row conditions.
 
 mod autoscaling;
 mod cluster;
@@ -108,7 +107,7 @@ pub(crate) fn columns(kind: &str) -> Vec<Column> {
     let Some(line) = line else {
         return vec![column("Name", "string", 0), column("Created At", "date", 0)];
     };
-    // An event's name says nothing, and stands last.
+    // For events the name is the last column.
     let name = (kind != "Event").then(|| column("Name", "string", 0));
     name.into_iter().chain(line.split(' ').map(read)).collect()
 }
@@ -220,7 +219,7 @@ fn pairs(map: &Value) -> String {
     if pairs.is_empty() { NONE.into() } else { pairs.join(",") }
 }
 
-/// A `LabelSelector` as `-l` takes it.
+/// A `LabelSelector` in the syntax of `-l`.
 fn selector(selector: &Value) -> String {
     match apimachinery::selector::Selector::of(selector).map(|selector| selector.to_string()) {
         Ok(text) if text.is_empty() => NONE.into(),
@@ -237,7 +236,7 @@ fn first(texts: &[String], most: usize, between: &str) -> String {
     }
 }
 
-/// Whom a load balancer has given the outside.
+/// The external addresses of a load balancer.
 fn balanced(status: &Value) -> String {
     let outside = items(&status["loadBalancer"]["ingress"]).iter();
     let outside = outside.map(|own| text_or(&own["ip"], text(&own["hostname"])));

@@ -1,4 +1,4 @@
-//! Rows of what makes pods reachable.
+//! Rows of networking kinds.
 
 use apimachinery::Value;
 
@@ -6,7 +6,7 @@ use super::{
     NONE, Object, UNSET, balanced, first, int, items, joined, pairs, selector, text, text_or,
 };
 
-/// Endpoints that a row names before it only counts.
+/// The number of endpoints listed before the rest are summarised.
 const SHOWN_MAX: usize = 3;
 
 pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
@@ -64,7 +64,7 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
         "ServiceCIDR" => {
             vec![joined(items(&spec["cidrs"]).iter().map(text), ",").into(), of.age()]
         }
-        // The age has no column, and is there.
+        // The row includes the age although there is no column for it.
         "IPAddress" => vec![parent(&spec["parentRef"]).into(), of.age()],
         _ => return None,
     };

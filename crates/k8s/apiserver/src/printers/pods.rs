@@ -1,15 +1,15 @@
-//! A pod's row: its status is a summary of what its containers do.
+//! A pod's row. Its status summarises the states of its containers.
 
 use apimachinery::Value;
 use apimachinery::age::parse_time;
 
 use super::{NONE, Object, int, items, text, text_or};
 
-/// What has been seen of the containers so far.
+/// Restart totals over a pod's containers.
 #[derive(Default)]
 struct Seen {
     restarts: i64,
-    /// When the last one ended that was started again.
+    /// When a restarted container last terminated.
     last_s: Option<i64>,
 }
 
@@ -62,7 +62,7 @@ pub(super) fn pod(of: &Object<'_>) -> Vec<Value> {
         };
         let running = containers.iter().filter(is_running).count();
         ready += i64::try_from(running).unwrap_or(0);
-        // The first container has the last word.
+        // The first container with a reason takes precedence.
         if let Some(word) = containers.iter().find_map(word) {
             reason = word;
         }
@@ -110,13 +110,13 @@ fn is_true(conditions: &[Value], kind: &str) -> bool {
     conditions.iter().find(|own| own["type"] == kind).is_some_and(|own| own["status"] == "True")
 }
 
-/// Whether a container has done its work.
+/// Whether a container has exited successfully.
 fn is_over(container: &Value) -> bool {
     let ended = &container["state"]["terminated"];
     ended.is_object() && int(&ended["exitCode"]) == 0
 }
 
-/// What holds up a pod that is being prepared.
+/// The status of a pod that is running its init containers.
 fn beginning(state: &Value, at: usize, count: usize) -> String {
     let waits = text(&state["waiting"]["reason"]);
     if state["terminated"].is_object() {
@@ -128,7 +128,7 @@ fn beginning(state: &Value, at: usize, count: usize) -> String {
     }
 }
 
-/// What a container that does not run says.
+/// The reason why a container is waiting or has terminated.
 fn word(container: &Value) -> Option<String> {
     let state = &container["state"];
     let waits = text(&state["waiting"]["reason"]);

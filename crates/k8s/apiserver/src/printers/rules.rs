@@ -1,4 +1,4 @@
-//! Rows of who may do what, and of what the server asks or holds back.
+//! Rows of RBAC, admission, flow control and certificate kinds.
 
 use apimachinery::Value;
 use apimachinery::age::human;
@@ -95,7 +95,7 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
     Some(cells)
 }
 
-/// What has become of a request for a certificate.
+/// The condition column of a CertificateSigningRequest.
 fn answer(status: &Value) -> String {
     let has = |kind: &str| items(&status["conditions"]).iter().any(|own| own["type"] == kind);
     let word = if has("Denied") {

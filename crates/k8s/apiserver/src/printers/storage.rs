@@ -1,4 +1,4 @@
-//! Rows of volumes, and of who provides them.
+//! Rows of volumes, storage classes and CSI kinds.
 
 use std::cmp::Reverse;
 

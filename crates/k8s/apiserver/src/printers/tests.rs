@@ -1,4 +1,4 @@
-//! Rows against those of a real `kubectl get`, and the words that a healthy cluster never shows.
+//! Compares rows with a real `kubectl get`, and covers states that a healthy cluster never shows.
 
 use apimachinery::Value;
 use serde_json::json;
@@ -7,17 +7,18 @@ use super::{columns, rows};
 use crate::tests::measured;
 
 const NOW_S: i64 = 1_800_000_000;
-/// The values were read after the tables: a pod has moved meanwhile, and the server was started again.
+/// The values were dumped after the tables were printed. In between, a pod moved and the server
+/// restarted.
 const CHANGED: [&str; 3] = ["nginx", "nginx-r4ddr", "apiserver-wlv32tlttr4jl3gtroqexyxapa"];
 
-/// An object's cells by the heads of their columns.
+/// An object's cells with their column headers.
 fn row(object: &Value) -> Vec<(String, String)> {
     let heads = columns(object["kind"].as_str().unwrap()).into_iter();
     let (_, cells) = rows(std::slice::from_ref(object), true, NOW_S).remove(0);
     heads.map(|column| column.name.to_uppercase()).zip(cells.iter().map(super::shown)).collect()
 }
 
-/// One line of a table, with its heads.
+/// One line of a table, with its headers.
 struct Line {
     kind: String,
     cells: Vec<(String, String)>,
@@ -106,7 +107,7 @@ fn rows_are_those_of_a_real_cluster() {
     );
 }
 
-/// Of these a real server tells no more than name and age either.
+/// A real server also shows only name and age for these.
 const PLAIN: [&str; 4] = ["ClusterRole", "CustomResourceDefinition", "LimitRange", "Role"];
 
 #[test]
@@ -120,14 +121,14 @@ fn every_kind_has_its_columns() {
     assert_eq!(plain, PLAIN);
 }
 
-/// The cells of an object, by a space.
+/// An object's cells, joined with `|`.
 fn cells(object: Value) -> String {
     let cells: Vec<String> = row(&object).into_iter().map(|(_, cell)| cell).collect();
     cells.join("|")
 }
 
 #[test]
-fn a_pod_says_what_holds_it_up() {
+fn pod_status_shows_the_blocking_reason() {
     let ended =
         |code: i64, reason: &str| json!({ "terminated": { "exitCode": code, "reason": reason } });
     let waiting = |reason: &str| json!({ "waiting": { "reason": reason } });
@@ -200,7 +201,7 @@ fn a_pod_says_what_holds_it_up() {
 }
 
 #[test]
-fn restarts_tell_when() {
+fn restart_count_shows_the_time_of_the_last_restart() {
     let ended = json!({ "terminated": { "exitCode": 1, "finishedAt": "2027-01-15T07:59:07Z" } });
     let container = json!({
         "name": "c", "ready": true, "restartCount": 8, "state": { "running": {} }, "lastState": ended,
@@ -215,7 +216,7 @@ fn restarts_tell_when() {
 }
 
 #[test]
-fn kinds_without_a_real_row_keep_to_the_source() {
+fn unrecorded_kinds_follow_the_upstream_printers() {
     let born = "2027-01-15T07:58:30Z";
     for (mut object, row) in [
         (

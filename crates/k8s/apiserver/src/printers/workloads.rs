@@ -1,4 +1,4 @@
-//! Rows of what keeps pods running.
+//! Rows of workload kinds.
 
 use apimachinery::Value;
 use apimachinery::age::{human, parse_time};

@@ -1,4 +1,4 @@
-//! An API server on a machine of its own, and as much of an etcd as it asks for, for tests.
+//! A test API server on a simulated machine, with a minimal fake etcd.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -29,7 +29,7 @@ use crate::registry::Resource;
 use crate::request::Request;
 use crate::serve::Server;
 
-/// What an answer takes, as between a console and a member.
+/// The response latency, as between a console and a member.
 const ANSWER_US: u64 = 20_000;
 
 struct Nothing;
@@ -96,12 +96,12 @@ impl Bench {
         }
     }
 
-    /// Runs work to its end; also tells how long that took.
+    /// Runs `work` to completion. Also returns how long it took.
     pub(crate) fn run<T: 'static>(&self, work: impl Future<Output = T> + 'static) -> (T, u64) {
         self.run_with(work, |output| self.answer(output))
     }
 
-    /// The same with another world around the machine.
+    /// Like `run`, with `world` answering the machine's calls.
     pub(crate) fn run_with<T: 'static>(
         &self,
         work: impl Future<Output = T> + 'static,
@@ -221,7 +221,7 @@ impl Bench {
         self.ask_as("kubectl", method, object)
     }
 
-    /// The same by one of its commands.
+    /// Like `ask`, with the given field manager.
     pub(crate) fn ask_as(
         &self,
         manager: &'static str,

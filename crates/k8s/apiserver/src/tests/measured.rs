@@ -1,11 +1,11 @@
-//! What a real API server has written, for tests; it lies beside the repository and may be missing.
+//! Test data recorded from a real API server. It is outside the repository and may be missing.
 
 #![allow(clippy::disallowed_methods)] // a test reads its tables from real files
 
 use apimachinery::{Value, protobuf};
 use proto::base64::decode_padded;
 
-/// A file of the shared folder.
+/// Reads a recorded file, if it exists.
 pub(crate) fn file(name: &str) -> Option<String> {
     let path = format!("{}/../../../../shared/external/{name}", env!("CARGO_MANIFEST_DIR"));
     let text = std::fs::read_to_string(path).ok();
@@ -36,8 +36,8 @@ pub(crate) fn objects() -> Vec<(String, Value)> {
     text.lines().filter_map(row).collect()
 }
 
-/// What is at other places in two objects than in the other: path, real value, own value. Times, numbers of versions
-/// and who has written what are passed over.
+/// Collects the differences between two objects as path, real value and our value. Ignores
+/// timestamps, UIDs and resource versions.
 pub(crate) fn differences(real: &Value, own: &Value, path: &str, found: &mut Vec<String>) {
     const PASSING: [&str; 5] =
         ["creationTimestamp", "uid", "time", "lastTransitionTime", "resourceVersion"];

@@ -1,4 +1,5 @@
-//! The program as kubeadm sets it up: TLS to its clients and to etcd, and what its log says when that fails.
+//! The server as kubeadm configures it: TLS to its clients and to etcd, and the log lines when that
+//! fails.
 
 use certs::DialError;
 
@@ -8,7 +9,7 @@ const AS_IT_IS: (&str, &str) = ("", "");
 const MAPS: &str = "/api/v1/namespaces/default/configmaps";
 
 #[test]
-fn clients_and_server_know_each_other_by_certificates() {
+fn clients_and_server_authenticate_with_certificates() {
     let session = Session::new();
     session.start(AS_IT_IS, "");
     let admin = session.client("ca", "admin");
@@ -24,7 +25,7 @@ fn clients_and_server_know_each_other_by_certificates() {
         "{answer:?}"
     );
 
-    // Whom nobody vouches for is let in, and then not answered.
+    // An untrusted certificate passes the handshake, and then gets a 401.
     for (name, why) in [
         ("client", "x509: certificate signed by unknown authority"),
         ("old", "x509: certificate has expired or is not yet valid: current time "),
@@ -49,7 +50,7 @@ fn clients_and_server_know_each_other_by_certificates() {
 }
 
 #[test]
-fn sessions_begin_anew_when_either_server_does() {
+fn tls_sessions_are_renewed_after_either_server_restarts() {
     let session = Session::new();
     session.start(AS_IT_IS, "");
     let admin = session.client("ca", "admin");
@@ -101,7 +102,7 @@ fn the_log_says_why_etcd_cannot_be_reached() {
 }
 
 #[test]
-fn a_file_that_is_not_there_ends_the_program() {
+fn a_missing_file_stops_startup() {
     for (flag, why) in [
         (("apiserver.crt", "nofile"), "open nofile: no such file or directory"),
         (("apiserver.key", "ca.key"), "tls: private key does not match public key"),
@@ -158,7 +159,7 @@ fn a_secret_is_encrypted_on_its_way_to_etcd() {
 }
 
 #[test]
-fn health_is_told_check_by_check() {
+fn health_is_reported_per_check() {
     let session = Session::new();
     session.start(AS_IT_IS, "--authorization-mode=Node,RBAC");
     let (admin, alice) = (session.client("ca", "admin"), session.client("ca", "alice"));
@@ -173,7 +174,7 @@ fn health_is_told_check_by_check() {
         "warn: some health checks cannot be excluded: no matches for \"foo\"\nlivez check passed\n";
     assert!(some.ends_with(warning), "{some}");
     assert_eq!(session.ask(&admin, "GET", "/livez/nope", "").unwrap().0, 404);
-    // Anybody may know whether it is well, and few may know more.
+    // Overall health is public, but individual checks need permission.
     let (status, why) = session.ask(&alice, "GET", "/healthz/etcd", "").unwrap();
     assert!(status == 403 && why.contains("cannot get path \\\"/healthz/etcd\\\""), "{why}");
     assert_eq!(session.ask(&alice, "GET", MAPS, "").unwrap().0, 403);

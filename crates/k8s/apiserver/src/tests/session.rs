@@ -1,6 +1,6 @@
-//! The whole program on a machine of its own, with an etcd that speaks TLS beside it, for tests.
+//! Runs the whole program on a simulated machine, with a fake etcd that uses TLS.
 //!
-//! Watches stay silent, so a cache knows its first list alone.
+//! The fake sends no watch events, so caches only hold their initial list.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -23,7 +23,7 @@ use super::bench::Bench;
 const ETCD: &str = "127.0.0.1:2379";
 const DAY_S: i64 = 86_400;
 
-/// As kubeadm sets it up, but for the folders.
+/// kubeadm's flags, without the directories.
 const FLAGS: &str = "--etcd-servers=https://127.0.0.1:2379 --etcd-cafile=etcd-ca.crt --etcd-certfile=client.crt \
     --etcd-keyfile=client.key --tls-cert-file=apiserver.crt --tls-private-key-file=apiserver.key \
     --client-ca-file=ca.crt";
@@ -36,7 +36,7 @@ pub(crate) struct Session {
     /// Certificates and keys by name.
     files: BTreeMap<String, Vec<u8>>,
     etcd: RefCell<Sessions<()>>,
-    /// The machine's own numbers of calls to itself.
+    /// The ids of the machine's calls to itself.
     calls: RefCell<BTreeMap<u64, u64>>,
     program: Cell<Option<TaskId>>,
     log: FileRef,
@@ -84,8 +84,8 @@ impl Session {
         Session { bench, kernel, files, etcd, calls, program: Cell::new(None), log }
     }
 
-    /// Starts `kube-apiserver` with those flags, one of which may be another, and some more. The result has its status
-    /// once it ends.
+    /// Starts `kube-apiserver` with `FLAGS`, replacing `from` with `to` and appending `more`. The
+    /// returned cell receives the exit status.
     pub(crate) fn start(&self, (from, to): (&str, &str), more: &str) -> Rc<Cell<Option<i32>>> {
         let text = format!("kube-apiserver {} {more}", FLAGS.replace(from, to));
         let mut io = Io::console(&self.kernel);
@@ -115,7 +115,7 @@ impl Session {
         self.program.take().into_iter().for_each(|task| self.kernel.executor().kill(task));
     }
 
-    /// What the program has said so far.
+    /// The program's log.
     pub(crate) fn log(&self) -> String {
         String::from_utf8(self.log.borrow().bytes.clone()).unwrap()
     }
@@ -132,7 +132,7 @@ impl Session {
         self.bench.value(key).map(|value| value.to_vec()).unwrap_or_default()
     }
 
-    /// Lets everything go on for so long.
+    /// Advances the simulation.
     pub(crate) fn pass(&self, us: u64) {
         let kernel = self.kernel.clone();
         self.run(async move { kernel.sleep_us(us).await });
@@ -142,7 +142,7 @@ impl Session {
         self.bench.run_with(work, |output| self.route(output)).0
     }
 
-    /// A client of the server who trusts one authority and shows one certificate; empty for none.
+    /// A client that trusts one CA and presents one certificate (none if empty).
     pub(crate) fn client(&self, authority: &str, certificate: &str) -> Rc<Peer> {
         let mut config = ClientConfig {
             roots: pool(&self.files[&format!("{authority}.crt")]).unwrap(),
@@ -179,7 +179,7 @@ impl Session {
         Ok((response.status, String::from_utf8(response.body.to_vec()).unwrap()))
     }
 
-    /// Comes back when the server says that it is ready.
+    /// Waits until `/readyz` succeeds.
     pub(crate) fn wait(&self, client: &Rc<Peer>) {
         for _ in 0..200 {
             if matches!(self.ask(client, "GET", "/readyz", ""), Ok((200, _))) {
@@ -190,7 +190,7 @@ impl Session {
         panic!("it is never ready: {}", self.log());
     }
 
-    /// What the world would do with what the machine says.
+    /// Routes the machine's outputs in place of the network.
     fn route(&self, output: HostOutput) -> Option<HostInput> {
         match output {
             HostOutput::Call { call, address, method, metadata, request } => match &*address {
@@ -220,7 +220,7 @@ impl Session {
         }
     }
 
-    /// What stands before etcd's own answer, as a member does it; None for a call that may go on.
+    /// The fake etcd's TLS layer. `None` for a call that passes through.
     fn of_etcd(
         &self,
         method: &str,
@@ -251,7 +251,7 @@ impl Session {
         }
     }
 
-    /// Etcd is started anew, and knows none of its clients.
+    /// Restarts etcd, which drops its TLS sessions.
     pub(crate) fn restart_etcd(&self) {
         let config = self.etcd.borrow().config.clone();
         self.etcd.replace(Sessions::new(config, 1_000_000));

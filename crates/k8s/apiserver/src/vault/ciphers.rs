@@ -1,4 +1,5 @@
-//! How a value is encrypted with one key (`storage/value/encrypt`): chance first, then the ciphertext.
+//! Encrypts a value with one key (`storage/value/encrypt`). The nonce comes first, then the
+//! ciphertext.
 
 use aes::cipher::array::{Array, ArraySize};
 use aes::cipher::block_padding::Pkcs7;
@@ -17,7 +18,7 @@ use salsa20::XSalsa20;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Cipher {
     Cbc,
-    /// What it is a value of must be the same when it is read: etcd's key.
+    /// Authenticates the etcd key as additional data, so a value cannot be moved.
     Gcm,
     /// NaCl's: XSalsa20 and Poly1305.
     Secretbox,
@@ -28,7 +29,7 @@ const AES_BLOCK: usize = 16;
 const TAG: usize = 16;
 
 impl Cipher {
-    /// Bytes of chance before a value.
+    /// The length of the nonce or IV.
     pub(super) fn nonce_len(self) -> usize {
         match self {
             Cipher::Cbc => AES_BLOCK,
@@ -37,7 +38,7 @@ impl Cipher {
         }
     }
 
-    /// With a key of a length that the configuration allows, and as much chance as it takes.
+    /// Encrypts a value. The key and nonce must have valid lengths.
     pub(super) fn seal(self, key: &[u8], nonce: &[u8], of: &[u8], value: &[u8]) -> Vec<u8> {
         let sealed = match (self, key.len()) {
             (Cipher::Cbc, 16) => cbc_seal::<Aes128>(key, nonce, value),
@@ -111,7 +112,7 @@ fn array<N: ArraySize>(bytes: &[u8]) -> Option<&Array<u8, N>> {
     bytes.try_into().ok()
 }
 
-/// The stream's first 32 bytes are the key of the tag, which stands before the ciphertext.
+/// The first 32 bytes of the keystream are the Poly1305 key. The tag precedes the ciphertext.
 fn secretbox_seal(key: &[u8], nonce: &[u8], value: &[u8]) -> Option<Vec<u8>> {
     let (mut stream, tag_key) = secretbox_stream(key, nonce)?;
     let mut data = value.to_vec();

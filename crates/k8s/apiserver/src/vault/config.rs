@@ -1,7 +1,7 @@
-//! `EncryptionConfiguration`: a file in, rules out, with what is wrong in the real one's words
+//! Parses and validates an `EncryptionConfiguration`, with upstream's errors
 //! (`server/options/encryptionconfig`).
 //!
-//! Left out: `kms`, which is a program of its own, and says so.
+//! Left out: `kms`, which needs an external plugin and is reported as unsupported.
 
 use apimachinery::{Value, yaml};
 use golang::json::{Object, array, string};
@@ -11,24 +11,24 @@ use proto::base64::decode_padded;
 use super::ciphers::Cipher;
 use crate::answer::Cause;
 
-/// Keys of one kind.
+/// The keys of one provider.
 #[derive(Debug, PartialEq)]
 pub(super) struct Keys {
     pub(super) cipher: Cipher,
     /// `k8s:enc:aescbc:v1:`.
     pub(super) prefix: String,
-    /// Each with its name, the one that writes first.
+    /// The named keys. The first is used for writing.
     pub(super) all: Vec<(String, Vec<u8>)>,
 }
 
 #[derive(Debug, PartialEq)]
 pub(super) enum Provider {
-    /// As it is.
+    /// No encryption.
     Identity,
     Keys(Keys),
 }
 
-/// How some resources are kept. The first provider writes, all of them read.
+/// The providers for some resources. The first is used for writing, all for reading.
 #[derive(Debug, PartialEq)]
 pub(super) struct Rule {
     /// Group and resource, either of which may be `*`.
@@ -36,7 +36,7 @@ pub(super) struct Rule {
     pub(super) providers: Vec<Provider>,
 }
 
-/// A provider's field, its name in Go's struct, and how it encrypts: with keys of one of these lengths.
+/// A provider's YAML field, its name in Go's struct, and its cipher with the valid key lengths.
 type Known = (&'static str, &'static str, Option<(Cipher, &'static [usize])>);
 
 const PROVIDERS: [Known; 5] = [
@@ -47,7 +47,7 @@ const PROVIDERS: [Known; 5] = [
     ("kms", "KMS", None),
 ];
 
-/// Reads a file. The error is what stands behind `error while `.
+/// Parses a file. The caller prefixes errors with `error while `.
 pub(super) fn parse(name: &str, text: &str) -> Result<Vec<Rule>, String> {
     let name = quote(name.as_bytes());
     let parsing = |why: String| format!("parsing file: {why}");
@@ -125,7 +125,7 @@ fn check_type(config: &Value, whole: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// Paths of fields that nobody knows.
+/// The paths of unknown fields.
 fn unknown_fields(config: &Value) -> Vec<String> {
     let mut unknown = Vec::new();
     let mut look = |value: &Value, path: &str, known: &[&str]| {
@@ -305,7 +305,7 @@ fn parse_resource(name: &str) -> (String, String) {
     (group.into(), resource.into())
 }
 
-/// A list that passed all checks.
+/// Builds the rules from a validated configuration.
 fn build(config: &Value) -> Result<Vec<Rule>, String> {
     let mut rules: Vec<Rule> = Vec::new();
     for entry in items(&config["resources"]) {

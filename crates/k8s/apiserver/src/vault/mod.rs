@@ -1,8 +1,8 @@
-//! Encryption at rest: what stands in etcd in place of an object's own bytes (`storage/value`).
+//! Encryption at rest (`storage/value`).
 //!
-//! A value says by its beginning how it was encrypted (`k8s:enc:aescbc:v1:key1:`), so that old ones stay readable as
-//! long as their key is in the file, and stay as they are until somebody writes them again. Without a file values are
-//! kept as they are.
+//! A value's prefix names its provider and key (`k8s:enc:aescbc:v1:key1:`). Old values stay
+//! readable while their key is in the configuration, and are only re-encrypted when written again.
+//! Without a configuration, values are stored unencrypted.
 
 mod ciphers;
 mod config;
@@ -21,7 +21,7 @@ use config::{Keys, Provider, Rule};
 /// How all encrypted values begin.
 const SEALED: &[u8] = b"k8s:enc:";
 
-/// What is used for etcd's keys below a prefix.
+/// The encryption rules for the etcd keys under a prefix.
 #[derive(Default)]
 pub(crate) struct Vault {
     /// `/registry`.
@@ -29,15 +29,15 @@ pub(crate) struct Vault {
     rules: RefCell<Vec<Rule>>,
 }
 
-/// A value as it was before it was encrypted.
+/// A decrypted value.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Opened {
     pub(crate) value: Bytes,
-    /// It would be written in another way now.
+    /// The current configuration would write it with another provider or key.
     pub(crate) is_stale: bool,
 }
 
-/// How many bytes at a value's beginning say how it was encrypted, and by which key. None where it was not.
+/// The length of the prefix that names a value's provider and key. `None` if it is unencrypted.
 pub(crate) fn cipher_of(stored: &[u8]) -> Option<usize> {
     let rest = stored.strip_prefix(SEALED)?;
     // `aescbc:v1:key1:`.
@@ -46,19 +46,19 @@ pub(crate) fn cipher_of(stored: &[u8]) -> Option<usize> {
 }
 
 impl Vault {
-    /// Reads `--encryption-provider-config`. The error is that of the program.
+    /// Parses `--encryption-provider-config`. The error is printed at startup.
     pub(crate) fn new(prefix: &str, name: &str, text: &str) -> Result<Vault, String> {
         let rules =
             RefCell::new(config::parse(name, text).map_err(|why| format!("error while {why}"))?);
         Ok(Vault { prefix: prefix.into(), rules })
     }
 
-    /// The file says something else now.
+    /// Switches to a reloaded configuration.
     pub(crate) fn replace(&self, other: Vault) {
         self.rules.replace(other.rules.take());
     }
 
-    /// The bytes that are kept of a value.
+    /// Encrypts a value for storage.
     pub(crate) fn seal(&self, kernel: &Rc<dyn Kernel>, key: &str, value: Bytes) -> Bytes {
         let rules = self.rules.borrow();
         let Some(Provider::Keys(keys)) = self.providers(&rules, key).next() else { return value };
@@ -69,7 +69,7 @@ impl Vault {
         [keys.prefix.as_bytes(), name.as_bytes(), b":", &sealed].concat().into()
     }
 
-    /// What was kept. The error says which key is missing, or what is wrong with the value.
+    /// Decrypts a stored value. Fails if no key matches or the value is corrupt.
     pub(crate) fn open(&self, key: &str, stored: &Bytes) -> Result<Opened, String> {
         let rules = self.rules.borrow();
         let (mut errors, mut has_any) = (Vec::new(), false);
@@ -102,7 +102,8 @@ impl Vault {
         }
     }
 
-    /// Those of the rules for the resource that a key belongs to: its own, those of its group, or those of all.
+    /// The providers for a key's resource: from its own rules, else its group's, else those for
+    /// `*.*`.
     fn providers<'r>(&self, rules: &'r [Rule], key: &str) -> impl Iterator<Item = &'r Provider> {
         let own = if rules.is_empty() { None } else { self.resource_of(key) };
         let of = |group: &str, name: &str| {
@@ -117,14 +118,15 @@ impl Vault {
         found.unwrap_or_default().into_iter().flat_map(|rule| &rule.providers)
     }
 
-    /// Group and name. None for what is no object of the API, and never encrypted.
+    /// A key's group and resource. `None` for keys that are not API objects, which are never
+    /// encrypted.
     fn resource_of(&self, key: &str) -> Option<(String, String)> {
         let path = key.strip_prefix(&self.prefix)?.strip_prefix('/')?;
         let is_own = |directory: &str| {
             path.strip_prefix(directory).is_some_and(|rest| rest.starts_with('/'))
         };
         let mut known = builtin().iter().filter(|it| !it.directory.is_empty());
-        // The second form of events is another view of the first.
+        // `events.k8s.io` is only another view of core events.
         let known = known.find(|it| it.group != "events.k8s.io" && is_own(&it.directory));
         if let Some(known) = known {
             return Some((known.group.clone(), known.plural.clone()));
@@ -136,7 +138,8 @@ impl Vault {
 }
 
 impl Keys {
-    /// The value, and whether the key that writes has read it. None for what was encrypted in another way.
+    /// The decrypted value, and whether the write key decrypted it. `None` if another provider
+    /// encrypted it.
     fn open(&self, of: &str, stored: &[u8]) -> Option<Result<(Vec<u8>, bool), String>> {
         let rest = stored.strip_prefix(self.prefix.as_bytes())?;
         let mut errors = Vec::new();

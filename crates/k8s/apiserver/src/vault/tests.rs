@@ -60,7 +60,7 @@ const SECRET_KEY: &str = "/registry/secrets/default/db";
 const MAP_KEY: &str = "/registry/configmaps/default/app";
 
 #[test]
-fn what_a_real_server_has_encrypted_can_be_read() {
+fn values_encrypted_by_a_real_server_can_be_decrypted() {
     let vault = vault(&config("key1"));
     for (key, value, kind, name) in [
         (SECRET_KEY, SECRET, "Secret", "db"),
@@ -75,7 +75,7 @@ fn what_a_real_server_has_encrypted_can_be_read() {
 }
 
 #[test]
-fn a_value_says_which_key_it_wants() {
+fn decryption_needs_the_key_named_in_the_value() {
     let renamed = vault(&config("other"));
     let why = renamed.open(SECRET_KEY, &stored(SECRET)).unwrap_err();
     assert_eq!(why, "no matching key was found for the provided AES transformer");
@@ -87,7 +87,7 @@ fn a_value_says_which_key_it_wants() {
 }
 
 #[test]
-fn what_is_sealed_opens_again() {
+fn encryption_round_trips() {
     let kernel: Rc<dyn Kernel> = Bench::new().server.kernel.clone();
     let vault = vault(&config("key1"));
     let value = Bytes::from_static(b"k8s\0 and the rest of it");
@@ -102,7 +102,7 @@ fn what_is_sealed_opens_again() {
         let opened = vault.open(key, &sealed).unwrap();
         assert_eq!(opened, Opened { value: value.clone(), is_stale: false });
     }
-    // Whatever was there before stays readable, and would be written anew.
+    // Unencrypted values stay readable and are marked stale.
     let old = vault.open(SECRET_KEY, &value).unwrap();
     assert_eq!(old, Opened { value: value.clone(), is_stale: true });
     assert_eq!(vault.seal(&kernel, "/registry/pods/a/b", value.clone()), value);
@@ -134,9 +134,9 @@ fn rules_are_found_by_resource_then_group_then_all() {
     assert_eq!(range, "x", "what is no object is never encrypted");
 }
 
-/// The real server's words, without `error while `.
+/// The expected errors are a real server's, without `error while `.
 #[test]
-fn what_is_wrong_with_a_file_is_told() {
+fn invalid_configurations_are_reported() {
     let head = "kind: EncryptionConfiguration\napiVersion: apiserver.config.k8s.io/v1\n";
     let provider = |text: &str| {
         format!("{head}resources:\n- resources: [secrets]\n  providers:\n  - {text}\n")

@@ -1,7 +1,7 @@
-//! The values of a drill: each is drawn for every drill, in the same order, from ChaCha8 at (seed,
-//! drill, number). A text names what it needs.
+//! The placeholder values of a drill. Every value is generated for every drill, in a fixed order,
+//! from ChaCha8 keyed by (seed, drill, counter). A text uses those that it needs.
 //!
-//! | name | what |
+//! | name | value |
 //! |---|---|
 //! | `p`, `q` | two prefixes, such as `/app/orders/` |
 //! | `k`, `k2`, `k3` | keys under `p`, ascending |
@@ -11,7 +11,7 @@
 //! | `user`, `user2`, `role`, `pass` | names, and a password |
 //! | `m`, `o` | two members; `mp` and `op` are their client ports |
 //! | `all` | the endpoints of all members |
-//! | `d`, `x`, `y` | a directory of the old tree, and two nodes in it |
+//! | `d`, `x`, `y` | a directory of the v2 store, and two nodes in it |
 //! | `lock` | a name for a lock |
 
 use rand_chacha::ChaCha8Rng;
@@ -51,7 +51,7 @@ struct Draw {
 }
 
 impl Draw {
-    /// Below `count`, which is not 0.
+    /// A random number below `count`, which must not be 0.
     fn below(&mut self, count: usize) -> usize {
         let mut key = [0_u8; 32];
         key[..8].copy_from_slice(&self.seed.to_le_bytes());
@@ -62,7 +62,7 @@ impl Draw {
         ((u128::from(word) * count as u128) >> 64) as usize
     }
 
-    /// So many different ones, in the order drawn.
+    /// Picks `N` distinct items at random.
     fn pick<T: Copy, const N: usize>(&mut self, from: &[T]) -> [T; N] {
         let mut left = from.to_vec();
         std::array::from_fn(|_| left.remove(self.below(left.len())))
@@ -73,7 +73,7 @@ impl Values {
     pub(crate) fn new(id: &str, seed: u64) -> Values {
         let mut draw = Draw { seed, drill: hash(id), number: 0 };
         let [p, q] = draw.pick(&PREFIXES);
-        // Two digits each, so that order of bytes is order of numbers.
+        // Two digits each, so that byte order equals numeric order.
         let k = 10 + draw.below(30);
         let k2 = k + 1 + draw.below(20);
         let k3 = k2 + 1 + draw.below(20);
@@ -117,7 +117,7 @@ impl Values {
         Values { named }
     }
 
-    /// The text with its values. Other braces stay, as awk's do.
+    /// Substitutes the placeholders. Other braces, such as awk's, are kept.
     pub(crate) fn fill(&self, text: &str) -> String {
         let mut filled = String::new();
         let mut rest = text;
@@ -142,7 +142,7 @@ impl Values {
     }
 }
 
-/// FNV-1a: a drill keeps its values when others are added.
+/// FNV-1a of the ID, so that a drill keeps its values when other drills are added.
 pub(crate) fn hash(id: &str) -> u64 {
     id.bytes().fold(0xcbf2_9ce4_8422_2325, |hash, byte| {
         (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
@@ -164,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn what_must_differ_differs() {
+    fn paired_values_are_distinct() {
         for seed in 0..200 {
             let values = Values::new("x", seed);
             for (a, b) in [

@@ -1,4 +1,4 @@
-//! What a check says of the facts: met, or why not.
+//! Evaluates a check against the facts, with a reason if it is not met.
 
 use frame::{
     Elsewhere, Look, LookRange, Looked, MemberFacts, NodeView, PairView, PairsView, Role,
@@ -12,7 +12,7 @@ use crate::{Facts, range, text_of, words};
 pub(crate) enum Check {
     All(Vec<Check>),
     Any(Vec<Check>),
-    /// With the text of what must not hold.
+    /// Also holds the source text of the negated check.
     Not(Box<Check>, String),
     Is(Term),
     Compare(Term, Op, Term),
@@ -30,11 +30,11 @@ pub(crate) enum Op {
     Matches,
 }
 
-/// Why nothing can be said of what is stored.
+/// The reason given when the stored state is unknown.
 const NOBODY: &str = "no member of the cluster runs";
 
 impl Check {
-    /// Adds what must be looked at.
+    /// Adds the cluster state that this check needs to `look`.
     pub(crate) fn wants(&self, look: &mut Look) {
         match self {
             Check::All(checks) | Check::Any(checks) => {
@@ -49,7 +49,7 @@ impl Check {
         }
     }
 
-    /// The terms about other machines than the console's.
+    /// Collects the terms that refer to machines other than the console's.
     pub(crate) fn elsewhere(&self, found: &mut Vec<Elsewhere>) {
         match self {
             Check::All(checks) | Check::Any(checks) => {
@@ -64,7 +64,7 @@ impl Check {
         }
     }
 
-    /// Met, or why not.
+    /// `Ok` if the check is met, otherwise the reason.
     pub(crate) fn judge(&self, facts: &Facts<'_>) -> Result<(), String> {
         match self {
             Check::All(checks) => checks.iter().try_for_each(|check| check.judge(facts)),
@@ -79,7 +79,7 @@ impl Check {
                 reasons.dedup();
                 Err(reasons.join(", and "))
             }
-            // What cannot be known holds neither way.
+            // If a check cannot be evaluated, neither it nor its negation holds.
             Check::Not(check, text) if check.is_known(facts) => {
                 match (check.judge(facts), &**check) {
                     (Err(_), _) => Ok(()),
@@ -107,7 +107,7 @@ impl Check {
         }
     }
 
-    /// The value of an expression that is one term; whether it holds, of any other.
+    /// The value of a single term, or the truth value of any other check.
     pub(crate) fn value(&self, facts: &Facts<'_>) -> Value {
         match self {
             Check::Is(term) => term.value(facts).unwrap_or_default(),
@@ -138,7 +138,7 @@ fn compare(facts: &Facts<'_>, left: &Term, op: Op, right: &Term) -> Result<(), S
         _ => None,
     };
     let equal = match (&value, &other) {
-        // Two things that are both missing are not the same thing.
+        // Two missing values are not equal.
         (Value::None, _) | (_, Value::None) => false,
         (a, b) => text_of(a) == text_of(b),
     };
@@ -186,7 +186,7 @@ impl Term {
         }
     }
 
-    /// Its value now; the error says why that cannot be known.
+    /// The term's current value, or the reason why it is unknown.
     fn value(&self, facts: &Facts<'_>) -> Result<Value, String> {
         match self {
             Term::Value(value) => Ok(value.clone()),
@@ -273,7 +273,7 @@ impl Call {
         })
     }
 
-    /// How many committed entries it has not applied.
+    /// The number of entries that the leader has committed and the member has not applied.
     fn lag(&self, situation: &Situation) -> Value {
         let named = |name: &str| {
             let mut all = situation.members.iter();
@@ -285,7 +285,7 @@ impl Call {
         }
     }
 
-    /// Of what a member has stored.
+    /// Evaluates a function of a member's stored state.
     fn stored(&self, facts: &Facts<'_>, looked: &Looked) -> Value {
         let pairs = self.range().and_then(|range| {
             let at = facts.look.ranges.iter().position(|other| *other == range)?;
@@ -366,7 +366,7 @@ impl Call {
         }
     }
 
-    /// Of the old tree, and of where the old API keeps its users.
+    /// Evaluates a function of the v2 store, including its users and roles.
     fn tree(&self, facts: &Facts<'_>, looked: &Looked) -> Value {
         let stored = |folder: &str| {
             let path = format!("/{folder}/{}", self.arg(0));

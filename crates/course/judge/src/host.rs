@@ -1,4 +1,5 @@
-//! What checks say of the console's host: files, variables, commands and what they showed, watchers.
+//! Evaluates functions of the console's host: files, variables, commands and their output,
+//! watchers.
 
 use frame::Value;
 
@@ -77,7 +78,8 @@ impl Call {
             };
             ended && pattern.regex.is_match(line)
         };
-        // A line has the status of its last command, and a builtin is no program: both are asked.
+        // Check both lines and programs: a line only has its last command's status, and a builtin
+        // is not a program.
         results.iter().any(|result| ended_so(&result.line, result.code))
             || facts
                 .files

@@ -1,69 +1,74 @@
-//! The language in which drills and lessons say what must hold, and the judge that reads it.
+//! The check language for the goals of drills and lessons, and its evaluator.
 //!
-//! A check is one line, such as `key(name)=="Alice" && ver(name)>=2`. It looks at the state of the
-//! cluster, at files of the host and at how commands ended; never at what was typed, but with `ran`.
-//! So any correct way passes. What is not met is told in words: `key name is Bob, not Alice`.
+//! A check is one line, such as `key(name)=="Alice" && ver(name)>=2`. It inspects the cluster's
+//! state, the host's files and the results of commands. Only `ran` depends on the typed command, so
+//! any correct approach passes. An unmet check gives a reason: `key name is Bob, not Alice`.
 //!
-//! # For those who write checks
+//! # Writing checks
 //!
-//! A check is made of comparisons, joined by `&&`, `||` and `!`, with parentheses where needed. A
-//! comparison is `TERM OP TERM`; the operators are `==`, `!=`, `<`, `<=`, `>`, `>=`, `contains` (a part of
-//! a text, or an item of a list) and `matches` (a regular expression between slashes). A term alone
-//! holds when there is such a thing and it is not 0, false or an empty list.
+//! A check consists of comparisons combined with `&&`, `||`, `!` and parentheses. A comparison is
+//! `TERM OP TERM`. The operators are `==`, `!=`, `<`, `<=`, `>`, `>=`, `contains` (a substring or a
+//! list item) and `matches` (a regular expression between slashes). A term on its own holds if it
+//! exists and is not 0, false or an empty list.
 //!
-//! A term is a number, `"a text"`, `/a pattern/`, `true`, `false`, or one of the functions below; a term
-//! may be followed by `+ N` or `- N`. What stands in a function's parentheses is taken as it is, without
-//! quotes: `key(/app/orders/17)`. Quote it where it holds a comma or a parenthesis.
-//! A number and a text are equal when they read alike, so that `file(/root/answer.txt)==rev()` does what
-//! it says; a list and a text are equal when the items, with one space between them, read like the text.
+//! A term is a number, `"a string"`, `/a pattern/`, `true`, `false`, or one of the functions below,
+//! optionally followed by `+ N` or `- N`. Function arguments are taken literally and need no
+//! quotes: `key(/app/orders/17)`. Quote an argument that contains a comma or a parenthesis. A
+//! number equals a string with the same digits, so `file(/root/answer.txt)==rev()` works. A list
+//! equals a string if its items, joined by single spaces, match it.
 //!
-//! **Keys.** `key(K)` is the value of a key; `absent(K)`; `count(P)` counts the keys that begin with P;
-//! `modrev(K)`, `createrev(K)`, `ver(K)`, `lease(K)` (the id, 0 for none) and `ttl(K)` (the seconds that its
-//! lease was granted). `rev()` and `compacted()` are the store's revisions; `leases()` counts.
+//! **Keys.** `key(K)` is the value of a key; `absent(K)`; `count(P)` counts the keys with prefix P;
+//! `modrev(K)`, `createrev(K)`, `ver(K)`, `lease(K)` (the ID, 0 for none) and `ttl(K)` (the granted
+//! TTL of its lease, in seconds). `rev()` and `compacted()` are the store's current and compacted
+//! revisions. `leases()` counts leases.
 //!
-//! **The old tree.** `node(/dir/x)` is its value, or empty text for a directory; with `.dir`, `.ttl` (the
-//! seconds left), `.created` and `.modified`. `nodes(/dir)` counts what is directly in it; `index()`.
-//! `v2user(U)` and `v2role(R)` are what the old API keeps of them, as JSON text; `v2auth()`.
+//! **The v2 store.** `node(/dir/x)` is a node's value, or an empty string for a directory, and has
+//! `.dir`, `.ttl` (the seconds left), `.created` and `.modified`. `nodes(/dir)` counts direct
+//! children; `index()`. `v2user(U)` and `v2role(R)` are the stored JSON of a v2 user or role;
+//! `v2auth()`.
 //!
-//! **The cluster.** `leader()` is a name; `term()`; `members()` and `learners()` count who is in the
-//! configuration; `member(NAME)` has `.state` (`leader`, `follower`, `learner`, `candidate`,
-//! `pre-candidate`, `paused`, `down`), `.id`, `.term`, `.last` (the index of the last entry in its log), `.commit`,
-//! `.applied`, `.client`; `peer(URL)` is the
-//! name of who has that peer URL, with `.learner`. `healthy()` counts who runs and has a leader;
-//! `quorum()`; `cut(A,B)` says that nothing passes from A to B. `alarm(NOSPACE)`. `committed()` is the
-//! highest index that any member knows to be committed, and `lag(NAME)` how many entries a running member
-//! has still to apply of what the leader has committed.
+//! **The cluster.** `leader()` is a name; `term()`; `members()` and `learners()` count the cluster
+//! configuration. `member(NAME)` has `.state` (`leader`, `follower`, `learner`, `candidate`,
+//! `pre-candidate`, `paused`, `down`), `.id`, `.term`, `.last` (its last log index), `.commit`,
+//! `.applied` and `.client`. `peer(URL)` is the name of the member with that peer URL, and has
+//! `.learner`. `healthy()` counts the running members that have a leader; `quorum()`; `cut(A,B)`
+//! holds if the link from A to B is cut; `alarm(NOSPACE)`. `committed()` is the highest commit
+//! index of any member. `lag(NAME)` is the number of entries committed by the leader that a running
+//! member has not yet applied.
 //!
-//! **Users.** `auth.enabled`; `user(U)` with `.roles`; `role(R)`; `may(R,read,K)` and `may(R,write,K)` say
-//! whether a role allows that for one key, `mayall(R,read,P)` for every key that begins with P.
+//! **Users.** `auth.enabled`; `user(U)` with `.roles`; `role(R)`. `may(R,read,K)` and
+//! `may(R,write,K)` hold if a role has that permission for one key, `mayall(R,read,P)` for every
+//! key with prefix P.
 //!
-//! **The host.** `file(PATH)` is a file's text without the white space around it; with `.exists` (also
-//! for a directory), `.lines` (those that are not blank, trimmed), `.type` (`snapshot`, `text`,
-//! `directory`) and `.revision` (of a snapshot). `env(NAME)` is an exported variable of the console's shell.
+//! **The host.** `file(PATH)` is a file's trimmed text, and has `.exists` (also for a directory),
+//! `.lines` (the non-blank lines, trimmed), `.type` (`snapshot`, `text`, `directory`) and
+//! `.revision` (of a snapshot). `env(NAME)` is an exported variable of the console's shell.
 //!
-//! **Commands.** `ran(/get name/, rc==0)` holds when a program whose words match, or an entry whose line
-//! does, has ended so since the step began; `rc!=0` and no second argument (any end) are the other forms.
-//! Words are joined by one space and have no quotes. `out(/re/)` holds when the
-//! output of one matches. `told(/re/)` is the same of everything that the console showed since the step
-//! began, also of commands that still run, such as a watch in the background. `running(/re/)` holds while
-//! a process with such a command line lives. `seconds()` counts virtual time since the step began.
+//! **Commands.** `ran(/get name/, rc==0)` holds if a matching program or console line has exited
+//! with that status since the step began. The second argument can also be `rc!=0`, or be omitted
+//! for any status. A program's arguments are matched unquoted and joined by single spaces.
+//! `out(/re/)` holds if the output of a finished command matches. `told(/re/)` matches all console
+//! output since the step began, including that of running commands such as a background watch.
+//! `running(/re/)` holds while a process with a matching command line is alive. `seconds()` is the
+//! virtual time since the step began.
 //!
-//! **Machines.** `ran` and `out` hear of every console. `file`, `told` and `running` look at the first
-//! machine of a scene, where the learner begins, unless they name another one: `file(controller-2:/etc/hosts)`, as
-//! `scp` has it, `told(/ready/, controller-2)` and `running(/^etcd/, controller-2)`.
+//! **Machines.** `ran` and `out` cover every console. `file`, `told` and `running` refer to a
+//! scene's first machine, where the learner starts, unless they name another:
+//! `file(controller-2:/etc/hosts)` in `scp` syntax, `told(/ready/, controller-2)` and
+//! `running(/^etcd/, controller-2)`.
 //!
-//! **Watchers.** `watchers(K)` counts the watchers of the console's programs that would hear of key K: for
-//! a whole prefix ask for a key below it, which a watcher of the bare prefix would miss. `events(P)`
-//! counts the events that reached them since the step began, of keys that begin with P. Those of the old
-//! API, and of other clients, are not counted.
+//! **Watchers.** `watchers(K)` counts the watchers of console programs whose range includes key K.
+//! To test for a prefix watch, use a key under the prefix, which a watcher of only the prefix key
+//! would miss. `events(P)` counts the events that they received since the step began for keys with
+//! prefix P. v2 watchers and those of other clients are not counted.
 //!
-//! **Reasons.** A goal may have words of its own for "not yet"; `{why}` in them stands for the judge's,
-//! `{is}` for the same without what should be, where `key name is Bob, not Alice` would tell the answer.
+//! **Reasons.** A goal may have a custom "not yet" message. In it, `{why}` expands to the generated
+//! reason, and `{is}` to that reason without the expected value, for cases where `key name is Bob,
+//! not Alice` would give away the answer.
 //!
-//! **Baselines.** A step may save expressions as it begins; `saved(NAME)` is such a value.
+//! **Baselines.** A step may save expressions when it begins. `saved(NAME)` returns such a value.
 //!
-//! Left out so far: old revisions of keys, entries that are not committed, units, sizes of databases,
-//! answers to quizzes.
+//! Left out: old revisions of keys, uncommitted entries, units, database sizes, quiz answers.
 
 mod eval;
 mod host;
@@ -79,30 +84,30 @@ use frame::{Elsewhere, GoalView, Judged, Look, Micros, Situation, Step, Value};
 use eval::Check;
 use parse::parse;
 
-/// In a goal's own words for "not yet": the judge's.
+/// Expands to the generated reason in a goal's custom "not yet" message.
 const WHY: &str = "{why}";
-/// The same without what should be, where that is the answer: `file /a.txt is 8`.
+/// Expands to the reason without the expected value: `file /a.txt is 8`.
 const IS: &str = "{is}";
 
-/// The host's part of the facts.
+/// The host state that checks can read.
 pub trait Files {
-    /// None where there is no such path.
+    /// `None` if the path does not exist.
     fn kind(&self, path: &str) -> Option<FileKind>;
     /// The bytes of a regular file.
     fn read(&self, path: &str) -> Option<Vec<u8>>;
-    /// The revision of a snapshot file; None where the file is none, or is damaged.
+    /// The revision of a snapshot file. `None` if the file is not a valid snapshot.
     fn snapshot_revision(&self, path: &str) -> Option<i64>;
     /// An exported variable of the console's shell.
     fn env(&self, name: &str) -> Option<String>;
-    /// The command lines of the processes that live.
+    /// The command lines of the running processes.
     fn commands(&self) -> Vec<String>;
-    /// The words of each program that ended since then, and its status.
+    /// The command line and status of each program that exited after `since_us`.
     fn ended(&self, since_us: Micros) -> Vec<(String, i32)>;
-    /// What the console showed since then, or the end of it.
+    /// The console output after `since_us`, or its tail.
     fn printed(&self, since_us: Micros) -> String;
-    /// Key and range end of each watcher that its programs have.
+    /// The key and range end of each watcher that the host's programs have open.
     fn watched(&self) -> Vec<(Vec<u8>, Vec<u8>)>;
-    /// The keys of the events that came to those since then, or the last of them.
+    /// The keys of the events that those watchers received after `since_us`, or the latest of them.
     fn events(&self, since_us: Micros) -> Vec<Vec<u8>>;
 }
 
@@ -112,10 +117,10 @@ pub enum FileKind {
     Directory,
 }
 
-/// Why a check cannot be read.
+/// A syntax error in a check.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Error {
-    /// Where, in characters from 1.
+    /// The 1-based column, in characters.
     pub column: usize,
     pub text: String,
 }
@@ -126,24 +131,24 @@ impl std::fmt::Display for Error {
     }
 }
 
-/// Reads a check and tells which machines it names.
+/// Parses a check and returns the machines that it names.
 ///
 /// # Errors
-/// What is wrong with it, and in which column.
+/// The syntax error and its column.
 pub fn read(check: &str) -> Result<Vec<String>, Error> {
     let mut elsewhere = Vec::new();
     parse(check)?.elsewhere(&mut elsewhere);
     Ok(elsewhere.into_iter().map(|term| term.machine).collect())
 }
 
-/// A step whose texts were read.
+/// A step with its checks parsed.
 pub struct Judge {
     saves: Vec<(String, Check)>,
     goals: Vec<(frame::Goal, Check)>,
 }
 
 impl Judge {
-    /// Reads a step. The error names what cannot be read, and where.
+    /// Parses a step's checks. The error names the invalid check and the column.
     pub fn new(step: &Step) -> Result<Judge, String> {
         let read = |what: &str, text: &str| {
             parse(text).map_err(|error| format!("{what} `{text}`: {error}"))
@@ -159,7 +164,7 @@ impl Judge {
         })
     }
 
-    /// What a look must show for the answer.
+    /// The cluster state needed to evaluate the step.
     pub fn look(&self) -> Look {
         let mut look = Look::default();
         let saves = self.saves.iter().map(|(_, check)| check);
@@ -169,7 +174,7 @@ impl Judge {
         look
     }
 
-    /// What the judges of other machines must be asked for the answer, each without its value.
+    /// The terms that must be evaluated on other machines, without their values.
     pub fn elsewhere(&self) -> Vec<Elsewhere> {
         let mut elsewhere = Vec::new();
         let saves = self.saves.iter().map(|(_, check)| check);
@@ -179,7 +184,7 @@ impl Judge {
         elsewhere
     }
 
-    /// How the step stands. `situation` holds a look as [`Judge::look`] wants it.
+    /// Evaluates the step. `situation` must contain the state that [`Judge::look`] requests.
     pub fn judge(&self, situation: &Situation, files: &dyn Files) -> Judged {
         let look = self.look();
         let facts = Facts { situation, look: &look, files };
@@ -203,15 +208,15 @@ impl Judge {
     }
 }
 
-/// Everything that a check may go by.
+/// All inputs to a check.
 pub(crate) struct Facts<'f> {
     pub(crate) situation: &'f Situation,
-    /// What was looked at, in the order of the answer's ranges.
+    /// The request that `situation` answers. Its ranges are in the same order as the results.
     pub(crate) look: &'f Look,
     pub(crate) files: &'f dyn Files,
 }
 
-/// How a value reads in a sentence, and how it compares with text.
+/// A value's text, used in reasons and in comparisons with strings.
 pub(crate) fn text_of(value: &Value) -> String {
     match value {
         Value::None => "missing".into(),

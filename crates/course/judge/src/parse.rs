@@ -1,5 +1,4 @@
-//! Reads a check, by descent. Whatever the text, it ends with a check or an error that names the
-//! column.
+//! A recursive descent parser for checks. Any input yields a check or an error with a column.
 
 use frame::Value;
 use regex_lite::Regex;
@@ -208,7 +207,7 @@ impl Parser {
             call.args.push(String::new());
         }
         if call.function == Function::File {
-            // As `scp` has it: `controller-0:/etc/hosts`.
+            // `scp` syntax: `controller-0:/etc/hosts`.
             let there = call.arg(0).split_once(':').filter(|(_, path)| path.starts_with('/'));
             call.machine = there.map_or(String::new(), |(machine, _)| machine.to_string());
         }
@@ -224,7 +223,7 @@ impl Parser {
         Ok(())
     }
 
-    /// In quotes, or as it is up to a comma or parenthesis.
+    /// A quoted string, or literal text up to a comma or parenthesis.
     fn argument(&mut self) -> Result<String, Error> {
         self.spaces();
         if self.chars.get(self.at) == Some(&'"') {
@@ -327,7 +326,7 @@ impl Parser {
         }
     }
 
-    /// Goes over `sign` if it comes next. A word must end there, and `!` is not the half of `!=`.
+    /// Consumes `sign` if it comes next. A keyword must end at a word boundary.
     fn takes(&mut self, sign: &str) -> bool {
         self.spaces();
         let mut end = self.at;
@@ -367,7 +366,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_curriculum_says_can_be_read() {
+    fn checks_from_the_curriculum_parse() {
         for text in [
             "key(name)==\"Bob\" && ver(name)>=2",
             "count(/fruit/)==2&&key(/veg/kale)!=\"\"",
@@ -424,7 +423,7 @@ mod tests {
     }
 
     proptest::proptest! {
-        /// Any text, and texts made of the language's own pieces.
+        /// Arbitrary text, and text built from the language's tokens.
         #[test]
         fn it_never_panics(
             text in "\\PC{0,60}",

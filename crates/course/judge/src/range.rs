@@ -1,4 +1,4 @@
-//! Ranges of keys: what a look must show, and what roles allow.
+//! Key ranges: those that checks request, and those that roles permit.
 
 use frame::{LookRange, PermissionView};
 
@@ -7,12 +7,12 @@ pub(crate) fn one(key: &str) -> LookRange {
     LookRange { key: key.as_bytes().to_vec(), limit: 1, ..LookRange::default() }
 }
 
-/// How many keys begin so: the count comes whatever the limit.
+/// A range for counting keys with a prefix. The count is independent of the limit.
 pub(crate) fn prefix(prefix: &str) -> LookRange {
     LookRange::prefix(prefix.as_bytes(), 1)
 }
 
-/// The role's permissions together allow it for all keys of the range (A9: neighbouring ranges join).
+/// Whether the permissions together cover the whole range. As in etcd, adjacent ranges are merged.
 pub(crate) fn allows(permissions: &[PermissionView], write: bool, wanted: &LookRange) -> bool {
     let end_of = |key: &[u8], range_end: &[u8]| match range_end {
         [] => Some([key, &[0]].concat()),
@@ -20,9 +20,9 @@ pub(crate) fn allows(permissions: &[PermissionView], write: bool, wanted: &LookR
         end => Some(end.to_vec()),
     };
     let wanted_end = end_of(&wanted.key, &wanted.range_end);
-    // How far the wanted range is covered; None once it is to the end of all keys.
+    // The end of the covered part of the range. `None` once it extends to the end of the keyspace.
     let mut covered = Some(wanted.key.clone());
-    // Each permission can carry on what another has reached, in any order.
+    // Permissions can extend each other in any order, so iterate to a fixed point.
     for _ in 0..=permissions.len() {
         for permission in permissions {
             let grants = if write { permission.write } else { permission.read };
@@ -49,7 +49,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn permissions_join() {
+    fn adjacent_permissions_are_merged() {
         let permission = |key: &str, end: &str| PermissionView {
             read: true,
             write: key == "w",

@@ -1,15 +1,15 @@
-//! The functions of the language: their names, what they take, and what can be asked of their result.
+//! The functions of the check language: their names, arguments and result fields.
 
 use regex_lite::Regex;
 
 use frame::Value;
 
-/// What a term may be.
+/// A term of a check.
 pub(crate) enum Term {
     Value(Value),
     Pattern(Pattern),
     Call(Call),
-    /// A term and what is added to it.
+    /// A term plus a constant.
     Plus(Box<Term>, i64),
 }
 
@@ -23,9 +23,9 @@ pub(crate) struct Call {
     pub(crate) args: Vec<String>,
     /// Of `ran`, `out`, `told` and `running`.
     pub(crate) pattern: Option<Pattern>,
-    /// Empty for the thing itself.
+    /// The field after the dot. Empty for the value itself.
     pub(crate) field: &'static str,
-    /// The machine that it is about; empty for the console's own.
+    /// The machine that the call refers to. Empty for the console's machine.
     pub(crate) machine: String,
 }
 
@@ -77,7 +77,7 @@ pub(crate) enum Function {
     Saved,
 }
 
-/// Name, function, how many arguments, and what may follow a dot.
+/// Name, function, arity and fields.
 type Row = (&'static str, Function, usize, &'static [&'static str]);
 
 /// All functions. `ran` has an optional second argument, and patterns are not counted.
@@ -146,7 +146,7 @@ impl Function {
         self.row().0
     }
 
-    /// How many arguments it takes, a pattern not among them.
+    /// The number of arguments, not counting a pattern.
     pub(crate) fn arity(self) -> usize {
         self.row().2
     }
@@ -155,7 +155,7 @@ impl Function {
         self.row().3
     }
 
-    /// It may be about any machine.
+    /// Whether it can refer to another machine.
     pub(crate) fn takes_machine(self) -> bool {
         matches!(self, Function::File | Function::Told | Function::Running)
     }
@@ -171,7 +171,7 @@ impl Call {
         self.args.get(at).map_or("", String::as_str)
     }
 
-    /// The same for the judge of its machine, to whom it is the console's own.
+    /// The source of this call without its machine, for evaluation on that machine.
     pub(crate) fn there(&self) -> String {
         let (name, escaped) = (self.function.name(), |text: &str| text.replace('\\', "\\\\"));
         match &self.pattern {
@@ -198,7 +198,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_name_leads_to_its_own_function() {
+    fn function_names_round_trip() {
         for row in FUNCTIONS {
             assert_eq!(Function::named(row.0), Some(row.1));
             assert_eq!(row.1.name(), row.0);

@@ -1,4 +1,4 @@
-//! What checks say of a cluster that is written down here.
+//! Evaluates checks against a fixed fake cluster and host.
 
 use frame::{
     AuthView, CommandResult, Elsewhere, Goal, KnownMember, LeaseView, Look, Looked, MemberFacts,
@@ -60,7 +60,7 @@ impl Files for Host {
     }
 }
 
-/// The pairs of a small store, as a look would find them.
+/// The results of `look` on a small store.
 fn pairs(look: &Look) -> Vec<PairsView> {
     let stored = [("a/1", "Bob", 3, 2, 0), ("a/2", "", 5, 1, 77), ("b", "x y", 6, 1, 0)];
     let range = |range: &frame::LookRange| {
@@ -116,7 +116,7 @@ fn situation(look: &Look) -> Situation {
         key: key.into(),
         value: value.map(str::to_string),
         has_ttl: ttl_s > 0,
-        // At 12.5 s after the epoch, which is 1 s after 1970.
+        // The current time is 12.5 s after the lab's epoch, which is Unix time 1 s.
         expires_us: if ttl_s > 0 { 13_500_000 + ttl_s * 1_000_000 } else { 0 },
         created_index: 4,
         modified_index: 8,
@@ -169,7 +169,7 @@ fn situation(look: &Look) -> Situation {
     }
 }
 
-/// Empty when it is met, else why not.
+/// The reason why a check fails, or an empty string if it is met.
 fn reason(check: &str) -> String {
     let goal = Goal { check: check.into(), ..Goal::default() };
     let judge = Judge::new(&Step { goals: vec![goal], ..Step::default() }).expect(check);
@@ -179,7 +179,7 @@ fn reason(check: &str) -> String {
 }
 
 #[test]
-fn what_holds_is_met() {
+fn true_checks_are_met() {
     for check in [
         "key(a/1)==\"Bob\" && ver(a/1)>=2 && modrev(a/1)==3 && createrev(a/1)==2",
         "key(a/2)",
@@ -217,21 +217,21 @@ fn what_holds_is_met() {
 }
 
 #[test]
-fn a_check_says_which_machines_it_asks_and_what() {
+fn a_check_lists_its_terms_for_other_machines() {
     let check = "rev()>1 && (file(c-1:/a \"b).lines || !told(/x\\/\\d/, c-2)) && file(/etc/hosts)";
     assert_eq!(crate::read(check).expect(check), ["c-1", "c-2"]);
     let goal = Goal { check: check.into(), ..Goal::default() };
     let judge = Judge::new(&Step { goals: vec![goal], ..Step::default() }).expect(check);
     let terms: Vec<String> = judge.elsewhere().into_iter().map(|term| term.term).collect();
     assert_eq!(terms, ["file(\"/a \\\"b\").lines", "told(/x\\/\\d/)"]);
-    // The judge there reads them, and looks at its own machine.
+    // These terms parse on the other machine and refer only to that machine.
     for term in terms {
         assert_eq!(crate::read(&term), Ok(Vec::new()), "{term}");
     }
 }
 
 #[test]
-fn what_is_missing_is_told_in_plain_words() {
+fn unmet_checks_give_readable_reasons() {
     for (check, words) in [
         ("key(a/1)==\"Alice\"", "key a/1 is Bob, not Alice"),
         ("key(a/2)==\"x\"", "key a/2 is empty, not x"),
@@ -312,7 +312,7 @@ fn without_a_member_nothing_stored_is_known() {
 }
 
 #[test]
-fn a_goal_can_have_words_of_its_own_and_saves_are_taken() {
+fn goals_can_have_custom_reasons_and_saves_are_evaluated() {
     let because = "put it back; {why}.".to_string();
     let step = Step {
         saves: vec![("r".into(), "rev()".into()), ("l".into(), "leader()".into())],
@@ -322,7 +322,7 @@ fn a_goal_can_have_words_of_its_own_and_saves_are_taken() {
     let judged = judge.judge(&situation(&judge.look()), &Host);
     assert_eq!(judged.goals[0].reason, "put it back; key b is still there.");
     assert!(!judged.passes());
-    // Where the value is what the learner looks for, only what is there is told.
+    // `{is}` reports only the actual value, so that it does not give away the answer.
     let because = "look again; {is}.".to_string();
     let goal = Goal { text: "t".into(), check: "key(b)==\"z\"".into(), because };
     let counts = Judge::new(&Step { goals: vec![goal], ..Step::default() }).expect("good");

@@ -1,5 +1,5 @@
-//! Reasons, in plain words. Each is a part of a sentence, without a full stop: what shows it may put
-//! "not yet:" before it.
+//! Readable reasons for unmet checks. Each is a clause without a full stop, so that the caller can
+//! prefix it with "not yet:".
 
 use frame::Value;
 
@@ -10,7 +10,7 @@ use crate::text_of;
 /// Longest value in a sentence, in characters.
 const SHOWN_MAX: usize = 80;
 
-/// What a term names: `key /a`.
+/// The subject of a term, such as `key /a`.
 fn what(term: &Term) -> String {
     let call = match term {
         Term::Call(call) => call,
@@ -72,7 +72,7 @@ fn what(term: &Term) -> String {
     }
 }
 
-/// The term has no value: there is no such thing.
+/// The reason for a term that has no value.
 fn missing(term: &Term) -> String {
     let Term::Call(call) = term else { return format!("{} is missing", what(term)) };
     let arg = call.arg(0);
@@ -126,7 +126,7 @@ pub(crate) fn not_so(term: &Term, value: &Value) -> String {
 
 fn not_run(call: &Call) -> String {
     let pattern = call.pattern.as_ref().map_or("", |pattern| &pattern.source);
-    // Whoever learns etcd need not know what `\\b` or `.*` means.
+    // Do not show regular expression syntax such as `\\b` or `.*` to learners.
     let is_plain = !pattern.contains(['\\', '.', '*', '+', '?', '(', '[', '{', '|', '^', '$']);
     let (command, text) = match is_plain {
         true => (format!("no command with {pattern}"), pattern),

@@ -1,19 +1,20 @@
-//! Commands that a text shows. Each must be run by the check: as a line of a way, or by itself.
+//! Finds the commands shown in a lesson's text. The lesson check must run each one, either in a way
+//! (a scripted attempt at a step) or in a `run` block.
 
 use std::collections::BTreeSet;
 
 use frame::{Block, Inline};
 
-/// Words that begin a command which a text must not name in vain.
+/// Inline code that starts with one of these is a command and must be run by the check.
 const PROGRAMS: [&str; 7] =
     ["etcdctl", "etcdutl", "lab", "export", "unset", "etcd", "ETCDCTL_API="];
-/// Words that stand for others: what holds one is a command's shape.
+/// Code that contains one of these placeholders is a syntax summary, not a runnable command.
 const PLACEHOLDERS: [&str; 18] = [
     "KEY", "VALUE", "ID", "NAME", "N", "REV", "TTL", "FILE", "PREFIX", "COMMAND", "URL", "SECONDS",
     "MEMBER", "END", "FROM", "TO", "PATH", "...",
 ];
 
-/// The lines that are run somewhere.
+/// The set of lines that the check runs.
 #[derive(Default)]
 pub(crate) struct Run(BTreeSet<String>);
 
@@ -31,7 +32,7 @@ fn flat(line: &str) -> String {
     line.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// The commands among the code in these words.
+/// The commands in the inline code of `words`.
 pub(crate) fn in_words(words: &[Inline]) -> impl Iterator<Item = &str> {
     words.iter().filter_map(|word| match word {
         Inline::Code(code) if is_command(code) => Some(code.as_str()),
@@ -39,7 +40,7 @@ pub(crate) fn in_words(words: &[Inline]) -> impl Iterator<Item = &str> {
     })
 }
 
-/// The commands in the running text of blocks; fenced ones are the caller's.
+/// The inline commands in `blocks`. The caller handles fenced blocks.
 pub(crate) fn in_blocks(blocks: &[Block]) -> Vec<&str> {
     let mut found = Vec::new();
     for block in blocks {
@@ -52,7 +53,7 @@ pub(crate) fn in_blocks(blocks: &[Block]) -> Vec<&str> {
     found
 }
 
-/// It can be run as it stands, so it must be.
+/// Whether the code is runnable as written, and so must be run by the check.
 fn is_command(code: &str) -> bool {
     let mut words = code.split_whitespace();
     let first = words.next().unwrap_or_default();
@@ -77,7 +78,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn commands_are_told_from_names_and_shapes() {
+    fn commands_are_distinguished_from_names_and_templates() {
         for (code, is) in [
             ("etcdctl put name Alice", true),
             ("etcdctl", false),

@@ -1,4 +1,4 @@
-//! Joins manifests and texts.
+//! Compiles lessons from their manifests and texts.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +15,7 @@ use crate::text::parse;
 use crate::validate::{Problems, is_id};
 use crate::{Compiled, Course, FIRST_LANGUAGE, Files, Scene, Shown, Ways, file_name};
 
-/// Reads everything.
+/// Compiles the index, scenes and lessons.
 pub(crate) fn course(files: &Files) -> Course {
     let mut problems = Problems::default();
     let (tracks, entries) = tracks(files, &mut problems);
@@ -28,7 +28,7 @@ pub(crate) fn course(files: &Files) -> Course {
         let before = problems.len();
         let joiner = Joiner { files, entry, known, scenes: &scenes, problems: &mut problems };
         let joined = joiner.lesson();
-        // A lesson with problems is not run: its check would only repeat them.
+        // Skip a lesson with problems, because running it would only repeat them.
         if let (Some((card, compiled)), true) = (joined, problems.len() == before) {
             index.lessons.push(card);
             lessons.push(compiled);
@@ -37,7 +37,7 @@ pub(crate) fn course(files: &Files) -> Course {
     Course { index, lessons, scenes, problems: problems.sorted() }
 }
 
-/// Joins one lesson.
+/// Combines one lesson's manifest and texts.
 struct Joiner<'j> {
     files: &'j Files,
     entry: &'j Entry,
@@ -85,7 +85,7 @@ impl Joiner<'_> {
                 last.extend(at_end);
             }
             for (ways, shown) in out.ways.iter_mut().zip(shown) {
-                // What other languages show too is run once.
+                // Commands shown in several languages are run only once.
                 let known = ways.shown.clone();
                 let is_new = |new: &Shown| !known.iter().any(|old| old.lines == new.lines);
                 ways.shown.extend(shown.into_iter().filter(is_new));
@@ -107,7 +107,7 @@ impl Joiner<'_> {
         Some(out)
     }
 
-    /// The languages that the folder has, English first.
+    /// The languages in the lesson's directory, English first.
     fn languages(&mut self, id: &str) -> Vec<String> {
         let folder = format!("{id}/");
         let inside = self.files.keys().filter_map(|path| path.strip_prefix(&folder));
@@ -121,8 +121,8 @@ impl Joiner<'_> {
         found
     }
 
-    /// The session, and what is entered before the learner begins: the scene's script, the fixture's keys,
-    /// then the lesson's own.
+    /// The session options and the setup commands: the scene's script, the fixture's keys, then the
+    /// lesson's own `start`.
     fn session(
         &mut self,
         file: &str,
@@ -136,7 +136,7 @@ impl Joiner<'_> {
             match self.scenes.iter().find(|scene| scene.scene.name == *name.get_ref()) {
                 Some(scene) => {
                     options = scene.scene.options.clone();
-                    // A lesson's start waits by itself until the members know each other.
+                    // A lesson's setup already waits until the members are connected.
                     start.extend(Some(scene.scene.script.clone()).filter(|text| !text.is_empty()));
                 }
                 None => {
@@ -166,7 +166,7 @@ impl Joiner<'_> {
     }
 }
 
-/// What no language touches.
+/// The language-independent part of a lesson.
 struct Data {
     manifest: Manifest,
     options: SessionOptions,
@@ -208,7 +208,8 @@ fn card(entry: &Entry, data: Data, compiled: &Compiled) -> LessonCard {
     }
 }
 
-/// A fixture's lines are a key, a tab and a value; `#` begins a comment. One entry puts them all.
+/// Converts a fixture into one script that puts all its keys. Each line is a key, a tab and a
+/// value, and `#` starts a comment.
 fn fixture(path: &str, text: &str, problems: &mut Problems) -> Option<String> {
     let mut script = String::new();
     for (number, line) in (1..).zip(text.lines()) {

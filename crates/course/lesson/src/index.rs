@@ -29,13 +29,13 @@ struct TrackRow {
     lessons: Vec<Spanned<String>>,
 }
 
-/// A lesson's place.
+/// A lesson and its track.
 pub(crate) struct Entry {
     pub(crate) track: String,
     pub(crate) id: String,
 }
 
-/// Reads the index; each lesson is there once, and every folder is in it.
+/// Reads the index and checks that it lists every lesson directory exactly once.
 pub(crate) fn tracks(files: &Files, problems: &mut Problems) -> (Vec<TrackCard>, Vec<Entry>) {
     let Some(text) = files.get(INDEX) else {
         problems.add(INDEX, 1, "this file is missing");

@@ -1,16 +1,15 @@
-//! The lessons' texts: read, validated, and made into what the page fetches.
+//! Parses and validates lessons, and compiles them into the files that the page fetches.
 //!
-//! Whoever teaches should need no Rust, and whoever translates should not touch a check; the page should
-//! parse neither.
+//! Authors need no Rust, translators do not touch checks, and the page parses neither format.
 //!
-//! A lesson is a folder under `lessons/` with a manifest, which no language touches, and one text for
-//! each language; [lessons/README.md](../../../../lessons/README.md) says how to write them. The same
-//! goes for scenes, which are clusters to begin with. Texts come in
-//! as a map from path to text and leave as [`frame::Lesson`] and [`frame::LessonIndex`]: this crate
-//! opens no file. What is wrong is told all at once, each with file and line.
+//! A lesson is a directory under `lessons/` with a language-independent manifest and one text per
+//! language; [lessons/README.md](../../../../lessons/README.md) describes the format. Scenes, which
+//! are starting clusters, are compiled here too. The input is a map from path to text and the
+//! output is [`frame::Lesson`] and [`frame::LessonIndex`], so this crate opens no files. All
+//! problems are reported together, each with its file and line.
 //!
-//! Whether a step can be done, and not by accident, is not known here: `etcd-lab lessons check` runs
-//! the [`Ways`].
+//! This crate does not check that a step is solvable or that wrong attempts fail. `etcd-lab lessons
+//! check` does so by running the [`Ways`].
 
 mod commands;
 mod compile;
@@ -31,15 +30,15 @@ use std::collections::BTreeMap;
 use frame::{Lesson, LessonIndex};
 use validate::Problems;
 
-/// Texts by path below the folder of lessons, such as `v1/en.md`.
+/// File contents by path relative to the lessons directory, such as `v1/en.md`.
 pub type Files = BTreeMap<String, String>;
 
-/// The language in which every lesson is there.
+/// The language that every lesson must have.
 pub const FIRST_LANGUAGE: &str = "en";
-/// Most words that a learner reads to do a step.
+/// The maximum number of words in a step.
 pub const WORDS_MAX: usize = 120;
 
-/// Something wrong in a text.
+/// An error in a source file.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Problem {
     /// As in [`Files`].
@@ -59,18 +58,18 @@ impl std::fmt::Display for Problem {
 #[derive(Clone, Debug, Default)]
 pub struct Course {
     pub index: LessonIndex,
-    /// Those that could be read, in the order of the index.
+    /// The lessons that compiled, in index order.
     pub lessons: Vec<Compiled>,
     pub scenes: Vec<Scene>,
     /// By file and line.
     pub problems: Vec<Problem>,
 }
 
-/// A scene, and what the check needs beside it.
+/// A scene, with the data for checking it.
 #[derive(Clone, Debug, Default)]
 pub struct Scene {
     pub scene: frame::Scene,
-    /// What is true as it begins, in the language of `judge`, each with its line.
+    /// Checks in the `judge` language that must hold at the start, each with its line.
     pub holds: Vec<(u32, String)>,
 }
 
@@ -81,53 +80,53 @@ impl Scene {
     }
 }
 
-/// One lesson, in every language, and what the check needs beside it.
+/// A lesson in all its languages, with the data for checking it.
 #[derive(Clone, Debug, Default)]
 pub struct Compiled {
     /// One for each language; the first is English.
     pub lessons: Vec<Lesson>,
     /// One for each step.
     pub ways: Vec<Ways>,
-    /// Most words of a step, in any language.
+    /// The highest word count of any step in any language.
     pub words_max: usize,
 }
 
-/// What must be true of a step when lines are entered. Each way is one or more lines.
+/// The test cases of a step. A way is an attempt at the step, of one or more console lines.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Ways {
-    /// Where the manifest's step begins.
+    /// The step's line in the manifest.
     pub line: u32,
-    /// Ways to do the step beside its solution.
+    /// Correct attempts other than the solution.
     pub right: Vec<Vec<String>>,
     pub wrong: Vec<WrongWay>,
     /// Lines that texts show, to be run after the solution.
     pub shown: Vec<Shown>,
-    /// Virtual seconds after a way in which the goals may still come true.
+    /// The virtual seconds to wait after a way for the goals to be met.
     pub settle_s: u32,
-    /// To wait is a way to do it.
+    /// Whether waiting alone solves the step.
     pub waits: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct WrongWay {
     pub lines: Vec<String>,
-    /// A part of what the learner must be told, in English.
+    /// A substring of the English reason that the learner must get.
     pub reason: String,
     /// In the manifest.
     pub line: u32,
 }
 
-/// Lines in a text that are to be run by themselves.
+/// A `run` block: lines in a text that are run separately from the ways.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Shown {
     pub lines: Vec<String>,
-    /// The last of them must fail instead.
+    /// Whether the last line is expected to fail.
     pub fails: bool,
     pub file: String,
     pub line: u32,
 }
 
-/// Reads all lessons. `files` holds `index.toml`, the lessons' folders, and `fixtures/`.
+/// Compiles all lessons. `files` holds `index.toml`, the lesson directories and `fixtures/`.
 pub fn compile(files: &Files) -> Course {
     compile::course(files)
 }
@@ -148,17 +147,17 @@ pub fn scenes(files: &Files) -> Result<Vec<Scene>, Vec<Problem>> {
 pub struct BundleFile {
     /// `lessons/v1.en.bin` and the like; [`INDEX_FILE`] for the index.
     pub source: String,
-    /// As the index names it.
+    /// The final name, as the index refers to it.
     pub name: String,
-    /// Postcard.
+    /// The contents, encoded with postcard.
     pub bytes: Vec<u8>,
 }
 
-/// What the page fetches: one file for each lesson and language, then the index. `name` makes a file's
-/// final name of its source name and bytes.
+/// Builds the files that the page fetches: one per lesson and language, then the index. `name`
+/// derives a file's final name from its source name and bytes.
 ///
 /// # Errors
-/// All problems of the texts.
+/// All problems in the source files.
 pub fn bundle(
     files: &Files,
     name: &dyn Fn(&str, &[u8]) -> String,

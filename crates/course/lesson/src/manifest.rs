@@ -1,4 +1,4 @@
-//! Manifests as they are written: `lesson.toml`.
+//! The schema of `lesson.toml`.
 
 use std::collections::BTreeMap;
 
@@ -18,7 +18,7 @@ pub(crate) struct Manifest {
     pub(crate) audience: Vec<Spanned<String>>,
     #[serde(default)]
     pub(crate) prerequisites: Vec<Spanned<String>>,
-    /// A text under `scenes/`, which says what the next ones would.
+    /// A scene under `scenes/`, which replaces the session options below.
     pub(crate) scene: Option<Spanned<String>>,
     pub(crate) profile: Option<Spanned<String>>,
     pub(crate) seed: Option<u64>,
@@ -27,7 +27,7 @@ pub(crate) struct Manifest {
     pub(crate) v2: bool,
     #[serde(default)]
     pub(crate) quota_backend_bytes: i64,
-    /// A text under `fixtures/`.
+    /// A file under `fixtures/`.
     pub(crate) fixture: Option<Spanned<String>>,
     #[serde(default)]
     pub(crate) start: String,
@@ -89,7 +89,7 @@ pub(crate) fn read<T: DeserializeOwned>(file: &str, text: &str) -> Result<T, Pro
     })
 }
 
-/// The line, from 1, in which a byte stands.
+/// The 1-based line of a byte offset.
 pub(crate) fn line_at(text: &str, at: usize) -> u32 {
     let before = text.as_bytes().iter().take(at).filter(|byte| **byte == b'\n').count();
     u32::try_from(before).unwrap_or(u32::MAX).saturating_add(1)

@@ -1,5 +1,5 @@
-//! The small part of Markdown that lessons use: paragraphs, lists, fenced blocks, `code` and
-//! **bold**. All else that Markdown knows is refused, so that nothing is shown other than it was meant.
+//! The Markdown subset of lessons: paragraphs, lists, fenced blocks, `code` and **bold**. Other
+//! Markdown syntax is rejected, so that nothing renders differently from the author's intent.
 
 use frame::{Block, Inline};
 
@@ -10,23 +10,23 @@ pub(crate) struct Line<'t> {
     pub(crate) text: &'t str,
 }
 
-/// Where something stands in a text, and what it is.
+/// An item with its line number.
 pub(crate) type At<T> = (u32, T);
 
-/// A piece of a text, before it is known what its commands are for.
+/// A parsed block whose commands have not been classified yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Piece {
     Block(Block),
     /// A fenced block of commands.
     Commands(Fence, Vec<String>),
-    /// An item of a list that begins with a box: an option of a question, and whether it is right.
+    /// A checkbox list item: an option of a question, and whether it is correct.
     Option(bool, Vec<Inline>),
 }
 
-/// What becomes of the commands in a fenced block.
+/// How the commands in a fenced block are checked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Fence {
-    /// `sh`: they are a part of one of the ways.
+    /// `sh`: they must appear in one of the ways.
     Way,
     /// `run`: they are run after the step's solution.
     Run,
@@ -34,10 +34,10 @@ pub(crate) enum Fence {
     RunFails,
 }
 
-/// What opens and closes a fenced block.
+/// The delimiter of a fenced block.
 pub(crate) const FENCE: &str = "```";
 
-/// Reads lines without headings. Errors go to `errors`, and reading goes on.
+/// Parses lines that contain no headings. Adds errors to `errors` and continues.
 pub(crate) fn read(lines: &[Line<'_>], errors: &mut Vec<At<String>>) -> Vec<At<Piece>> {
     let mut pieces = Vec::new();
     let mut rest = lines;
@@ -88,7 +88,7 @@ fn fenced(
     taken
 }
 
-/// The mark and the text of a list's item.
+/// Whether a list item is numbered, and its text.
 fn item(text: &str) -> Option<(bool, &str)> {
     if let Some(text) = text.strip_prefix("- ") {
         return Some((false, text));
@@ -108,7 +108,7 @@ fn list(lines: &[Line<'_>], pieces: &mut Vec<At<Piece>>, errors: &mut Vec<At<Str
             Some((ordered, text)) if ordered == is_ordered => {
                 items.push((line.number, text.to_string()));
             }
-            // A longer item goes on below its first word.
+            // An indented line continues the previous item.
             None if line.text.starts_with("  ") && !line.text.trim().is_empty() => {
                 if let Some((_, item)) = items.last_mut() {
                     item.push(' ');
@@ -167,7 +167,7 @@ fn paragraph(
     count
 }
 
-/// Reads the text of one paragraph. A backslash takes the meaning from what follows it.
+/// Parses the inline markup of a paragraph. A backslash escapes the next character.
 pub(crate) fn inlines(text: &str, at: u32, errors: &mut Vec<At<String>>) -> Vec<Inline> {
     let mut out = Vec::new();
     let mut plain = String::new();
@@ -219,7 +219,7 @@ pub(crate) fn inlines(text: &str, at: u32, errors: &mut Vec<At<String>>) -> Vec<
     out
 }
 
-/// The same words without marks.
+/// The text without markup.
 pub(crate) fn plain(words: &[Inline]) -> String {
     let text = words.iter().map(|word| match word {
         Inline::Text(text) | Inline::Code(text) | Inline::Strong(text) => text.as_str(),
@@ -266,7 +266,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_part_of_lessons_is_refused_with_its_line() {
+    fn unsupported_markdown_is_rejected_with_its_line() {
         for (source, line, words) in [
             ("a\n\n#### b", 3, "four or more"),
             ("> a", 1, "quotation"),

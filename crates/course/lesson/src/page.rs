@@ -9,19 +9,19 @@ use crate::sheet::StepData;
 use crate::text::{LessonText, StepText};
 use crate::validate::{Problems, count, question_words, too_long, words};
 
-/// Hints of a step: a nudge, the command's shape, all of it.
+/// A step has three hints: a nudge, the command's syntax and the full command.
 const HINTS: usize = 3;
 /// Joins a text with the manifest's steps.
 pub(crate) struct Page<'p> {
     pub(crate) file: &'p str,
     pub(crate) problems: &'p mut Problems,
-    /// What the ways run.
+    /// The lines that the ways run.
     pub(crate) run: &'p Run,
     pub(crate) words_max: usize,
 }
 
 impl Page<'_> {
-    /// One of each for every step that the manifest has, as far as the text goes.
+    /// Each manifest step that the text has, and the `run` blocks that it shows.
     pub(crate) fn steps(
         &mut self,
         rows: &[StepData],
@@ -162,7 +162,7 @@ impl Page<'_> {
         (quiz, debrief, shown)
     }
 
-    /// Text, options, and why.
+    /// Parses a question: its text, options and explanation.
     fn question(
         &mut self,
         line: u32,
@@ -236,7 +236,7 @@ impl Page<'_> {
         blocks
     }
 
-    /// Commands that no way runs are told.
+    /// Reports commands that no way runs.
     fn commands<'c>(&mut self, line: u32, commands: impl IntoIterator<Item = &'c str>) {
         for command in commands {
             if !self.run.has(command) {

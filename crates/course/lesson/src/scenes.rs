@@ -1,6 +1,7 @@
-//! `scenes/NAME.toml`: a cluster to begin with, and what has happened to it.
+//! `scenes/NAME.toml`: a starting cluster and its setup script.
 //!
-//! A link, a command line, the page's list and lessons name a scene; what it is stands in its file alone.
+//! Links, the command line, the page's list and lessons refer to a scene by name. Only its file
+//! defines it.
 
 use core::net::Ipv4Addr;
 use std::collections::BTreeMap;
@@ -16,11 +17,11 @@ use crate::sheet::lines;
 use crate::validate::{Problems, is_id};
 use crate::{FIRST_LANGUAGE, Files, Scene};
 
-/// The folder of scenes, seen from that of the lessons.
+/// The scenes directory, relative to the lessons directory.
 const FOLDER: &str = "scenes/";
 const SUFFIX: &str = ".toml";
 
-/// A scene as it is written.
+/// The schema of a scene file.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct SceneRow {
@@ -51,12 +52,12 @@ struct SceneRow {
 struct MachineRow {
     name: String,
     address: String,
-    /// etcd and its tools are there from the start.
+    /// Whether etcd and its tools are preinstalled.
     #[serde(default)]
     etcd: bool,
 }
 
-/// More would not fit a phone.
+/// More would not fit on a phone screen.
 const MACHINES_MAX: usize = 8;
 
 /// All scenes, by name.
@@ -69,12 +70,12 @@ pub(crate) fn scenes(files: &Files, problems: &mut Problems) -> Vec<Scene> {
     for (path, name, source) in named {
         all.extend(Reader { file: path, source, problems }.scene(name));
     }
-    // Files are in the order of their whole names, endings included.
+    // File order includes the extension, so it can differ from name order.
     all.sort_by(|one, other| one.scene.name.cmp(&other.scene.name));
     all
 }
 
-/// What is wrong where a check names a machine that is not there.
+/// The error for a check that names an unknown machine.
 pub(crate) fn no_machine(named: &[String], options: &SessionOptions) -> Option<String> {
     let known: Vec<&str> = options.machines.iter().map(|machine| &*machine.name).collect();
     let lost = named.iter().find(|name| !known.contains(&name.as_str()))?;
@@ -91,7 +92,7 @@ struct Reader<'r> {
 }
 
 impl Reader<'_> {
-    /// None where anything is wrong.
+    /// Returns `None` if the scene has any problem.
     fn scene(mut self, name: &str) -> Option<Scene> {
         let before = self.problems.len();
         if !is_id(name) {

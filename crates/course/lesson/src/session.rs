@@ -1,9 +1,9 @@
-//! The session that a lesson's manifest or a scene asks for. What is left out is as in the page.
+//! The session options of a lesson manifest or scene. Omitted options have the page's defaults.
 
 use frame::{MEMBERS_MAX, PROFILES, SessionOptions};
 use toml::Spanned;
 
-/// What a file says about it.
+/// The options as given in the file.
 pub(crate) struct Session<'f> {
     pub(crate) profile: Option<&'f Spanned<String>>,
     pub(crate) members: Option<&'f Spanned<u32>>,
@@ -25,7 +25,7 @@ impl Session<'_> {
         }
     }
 
-    /// What the lab does not have: where it stands, and why.
+    /// Unsupported values, each with its byte offset and a message.
     pub(crate) fn findings(&self) -> Vec<(usize, String)> {
         let profile = self.profile.filter(|name| !PROFILES.contains(&name.get_ref().as_str()));
         let profile = profile.map(|name| {

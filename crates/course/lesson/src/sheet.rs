@@ -1,4 +1,4 @@
-//! A manifest's details: steps, goals, ways.
+//! Validates a manifest's steps, goals and ways.
 
 use std::collections::BTreeSet;
 
@@ -10,14 +10,14 @@ use crate::scenes::no_machine;
 use crate::validate::{Problems, is_id};
 use crate::{Ways, WrongWay};
 
-/// Virtual seconds in which goals may still come true, where a step says nothing.
+/// The default number of virtual seconds to wait for a step's goals to be met.
 const SETTLE_S: u32 = 30;
-/// Most of them.
+/// The maximum of that wait.
 const SETTLE_S_MAX: u32 = 600;
-/// Fewest right and wrong ways of a step beside its solution.
+/// The minimum number of right ways and of wrong ways per step, not counting the solution.
 const WAYS_MIN: usize = 2;
 
-/// A step as the manifest has it.
+/// A step from the manifest.
 pub(crate) struct StepData {
     pub(crate) id: String,
     pub(crate) line: u32,
@@ -28,12 +28,12 @@ pub(crate) struct StepData {
     pub(crate) picture: Vec<Spot>,
 }
 
-/// Reads a manifest's details.
+/// Validates a manifest.
 pub(crate) struct Sheet<'s> {
     pub(crate) file: &'s str,
     pub(crate) source: &'s str,
     pub(crate) problems: &'s mut Problems,
-    /// Of the session that the checks are about.
+    /// The options of the session in which the checks run.
     pub(crate) options: &'s SessionOptions,
 }
 
@@ -180,7 +180,7 @@ impl Sheet<'_> {
     }
 }
 
-/// The lines of a way, without those that are blank, but for those of a document within (`<<END`).
+/// The lines of a way. Blank lines are dropped except inside a here-document (`<<END`).
 pub(crate) fn lines(text: &str) -> Vec<String> {
     let mut end: Option<String> = None;
     let mut found = Vec::new();
@@ -196,7 +196,7 @@ pub(crate) fn lines(text: &str) -> Vec<String> {
     found
 }
 
-/// The word that ends the document that begins with this line.
+/// The delimiter of the here-document that this line starts.
 fn document_end(line: &str) -> Option<String> {
     let (_, word) = line.split_once("<<")?;
     let word = word.trim_start_matches('-').trim_start();
@@ -209,7 +209,7 @@ fn document_end(line: &str) -> Option<String> {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn blank_lines_are_kept_where_they_mean_something() {
+    fn blank_lines_are_kept_in_here_documents() {
         let way = "\ncat > f <<'END'\na\n\nb\nEND\n\necho <<< x\n\n";
         assert_eq!(super::lines(way), ["cat > f <<'END'", "a", "", "b", "END", "echo <<< x"]);
     }

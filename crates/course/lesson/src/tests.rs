@@ -1,4 +1,4 @@
-//! A lesson that is good, what it becomes, and what is told of lessons that are not.
+//! Tests the output for a valid lesson and the errors for invalid ones.
 
 use frame::{Block, Inline, Lesson, LessonIndex, Spot};
 
@@ -117,7 +117,7 @@ fn files() -> Files {
     all.into_iter().map(|(path, text)| (path.to_string(), text.to_string())).collect()
 }
 
-/// The good lesson with one thing changed.
+/// The valid lesson with one replacement.
 fn changed(file: &str, from: &str, to: &str) -> Files {
     let mut files = files();
     let text = files.get_mut(file).expect("it is there");
@@ -131,7 +131,7 @@ fn problems(course: &Course) -> Vec<String> {
 }
 
 #[test]
-fn a_good_lesson_becomes_what_the_page_reads() {
+fn a_valid_lesson_compiles() {
     let course = compile(&files());
     assert_eq!(problems(&course), Vec::<String>::new());
     let [compiled] = &course.lessons[..] else { panic!("one lesson") };
@@ -163,7 +163,7 @@ fn a_good_lesson_becomes_what_the_page_reads() {
 }
 
 #[test]
-fn the_bundle_is_what_the_index_names() {
+fn the_index_refers_to_the_bundled_file_names() {
     let name = |file: &str, bytes: &[u8]| file.replace(".bin", &format!("-{}.bin", bytes.len()));
     let files = bundle(&files(), &name).expect("a good lesson");
     let [lesson, index] = &files[..] else { panic!("two files") };
@@ -177,7 +177,7 @@ fn the_bundle_is_what_the_index_names() {
     assert_eq!(index.tracks[0].titles[0], ("en".to_string(), "Keys".to_string()));
 }
 
-/// The one problem that a change makes.
+/// Asserts that a change causes the given problem.
 fn check_one(file: &str, from: &str, to: &str, finding: &str) {
     let course = compile(&changed(file, from, to));
     let found = problems(&course);
@@ -186,7 +186,7 @@ fn check_one(file: &str, from: &str, to: &str, finding: &str) {
 }
 
 #[test]
-fn what_is_wrong_in_a_manifest_is_told_with_its_line() {
+fn manifest_errors_are_reported_with_their_line() {
     for (from, to, finding) in [
         ("minutes = 6\n", "", "v1/lesson.toml:1: missing field `minutes`"),
         ("minutes = 6", "minutes = 6\nminuets = 3", "v1/lesson.toml:2: unknown field `minuets`"),
@@ -245,7 +245,7 @@ fn what_is_wrong_in_a_manifest_is_told_with_its_line() {
 }
 
 #[test]
-fn what_is_wrong_in_a_text_is_told_with_its_line() {
+fn text_errors_are_reported_with_their_line() {
     let long = format!("Store {}.", "1 ".repeat(120));
     for (from, to, finding) in [
         ("# Title\n", "Hello\n\n# Title\n", "v1/en.md:1: the first line is the title"),
@@ -298,9 +298,9 @@ title = { de = 'Vier', en = 'Four' }
 about = { de = 'Einer ist `tot`.', en = 'One is `dead`.' }
 ";
 
-/// The good lesson in a scene, whose words those would be.
+/// The valid lesson with a scene in place of its session options.
 #[test]
-fn a_lesson_begins_as_its_scene_says() {
+fn a_lesson_starts_from_its_scene() {
     let mut files = changed("v1/lesson.toml", "profile = \"3.5\"\nmembers = 1", "scene = \"four\"");
     let found = problems(&compile(&files));
     assert_eq!(found, ["v1/lesson.toml:3: there is no scene four; there are "]);
@@ -324,7 +324,7 @@ fn a_lesson_begins_as_its_scene_says() {
 }
 
 #[test]
-fn the_index_and_the_folders_agree() {
+fn the_index_must_match_the_lesson_directories() {
     for (file, from, to, finding) in [
         ("index.toml", "[\"v1\"]", "[\"v1\", \"v2\"]", "index.toml:4: there is no v2/lesson.toml"),
         ("index.toml", "[\"v1\"]", "[\"v1\", \"v1\"]", "index.toml:4: lesson v1 is here twice"),
@@ -348,7 +348,7 @@ fn the_index_and_the_folders_agree() {
 }
 
 #[test]
-fn a_translation_is_complete_and_has_its_own_words() {
+fn a_translation_must_be_complete_and_have_custom_reasons() {
     let mut both = files();
     both.insert("v1/de.md".into(), TEXT.replace("{why}.", "noch nicht."));
     let course = compile(&both);
@@ -363,7 +363,7 @@ fn a_translation_is_complete_and_has_its_own_words() {
 }
 
 #[test]
-fn all_problems_are_told_at_once() {
+fn all_problems_are_reported_at_once() {
     let mut files = changed("v1/lesson.toml", "'key(a)==1", "'kee(a)==1");
     let text = files.get_mut("v1/en.md").expect("it is there");
     *text = text.replacen("### after", "### later", 1).replacen("- [ ] y\n", "", 1);

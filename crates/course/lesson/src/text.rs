@@ -1,4 +1,4 @@
-//! A lesson's text in one language, by its headings:
+//! Parses a lesson's text in one language by its headings:
 //!
 //! ```text
 //! # Title
@@ -9,14 +9,14 @@
 //! ## debrief
 //! ```
 //!
-//! What stands below `# Title` is the summary, and below `## step` what the learner reads first.
+//! The text under `# Title` is the summary. The text under `## step` is the step's introduction.
 
 use frame::{Block, Inline};
 
 use crate::markdown::{At, FENCE, Line, Piece, plain, read};
 use crate::validate::Problems;
 
-/// Before a goal's own words for "not yet".
+/// The prefix of a goal's custom "not yet" message.
 const NOT_YET: &str = "Not yet:";
 
 #[derive(Default)]
@@ -26,7 +26,7 @@ pub(crate) struct LessonText {
     pub(crate) steps: Vec<StepText>,
     pub(crate) quiz: Vec<At<Vec<At<Piece>>>>,
     pub(crate) debrief: Vec<At<Piece>>,
-    /// The heading's, or the first line.
+    /// The line of the debrief heading, or 1 if there is none.
     pub(crate) debrief_line: u32,
 }
 
@@ -46,20 +46,20 @@ pub(crate) struct GoalText {
     pub(crate) line: u32,
     pub(crate) name: String,
     pub(crate) text: Vec<Inline>,
-    /// Empty for the judge's words.
+    /// The custom "not yet" message. Empty to use the generated reason.
     pub(crate) because: String,
 }
 
-/// What stands below one heading, up to the next.
+/// A heading and the lines up to the next one.
 struct Section<'t> {
     line: u32,
-    /// How many `#`; 0 for what stands before the first heading.
+    /// The number of `#`, or 0 for text before the first heading.
     level: usize,
     heading: &'t str,
     body: Vec<Line<'t>>,
 }
 
-/// Reads a text. What is wrong in it goes to `problems`.
+/// Parses a text and adds its errors to `problems`.
 pub(crate) fn parse(file: &str, source: &str, problems: &mut Problems) -> LessonText {
     let mut reader = Reader { file, problems, text: LessonText::default(), place: Place::Top };
     for section in sections(source) {
@@ -96,7 +96,7 @@ fn sections(source: &str) -> Vec<Section<'_>> {
     all
 }
 
-/// Below which second heading the reader is.
+/// The level-2 section that the parser is in.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Place {
     Top,
@@ -235,7 +235,7 @@ impl Reader<'_> {
     }
 }
 
-/// One paragraph that says what must hold, and perhaps one that says why it does not yet.
+/// Parses a goal: one paragraph that states it, and optionally one with its "not yet" message.
 fn goal(line: u32, name: &str, body: &[At<Piece>]) -> Result<GoalText, &'static str> {
     let (text, because) = match body {
         [(_, Piece::Block(Block::Paragraph(text)))] => (text.clone(), String::new()),

@@ -1,11 +1,11 @@
-//! Rules that a compiler of texts would not need: whatever would make a lesson worse to learn from.
+//! Collects problems and enforces editorial rules such as word limits.
 
 use frame::{Block, Inline, Question};
 
 use crate::markdown::plain;
 use crate::{Problem, WORDS_MAX};
 
-/// What is wrong, as it is found.
+/// The problems found.
 #[derive(Default)]
 pub(crate) struct Problems {
     all: Vec<Problem>,
@@ -32,13 +32,13 @@ impl Problems {
     }
 }
 
-/// An id names files, anchors and progress.
+/// Whether the text is a valid ID. IDs are used in file names, anchors and saved progress.
 pub(crate) fn is_id(text: &str) -> bool {
     let part = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
     text.starts_with(|c: char| c.is_ascii_lowercase()) && text.bytes().all(part)
 }
 
-/// How many words a learner reads here; commands and what they print are not among them.
+/// Counts the words of prose, excluding command and output blocks.
 pub(crate) fn words(blocks: &[Block]) -> usize {
     let of = |block: &Block| match block {
         Block::Paragraph(words) => count(words),
@@ -52,12 +52,12 @@ pub(crate) fn count(words: &[Inline]) -> usize {
     plain(words).split_whitespace().count()
 }
 
-/// The words of a question, without those of its answer.
+/// Counts the words of a question and its options, excluding the explanation.
 pub(crate) fn question_words(question: &Question) -> usize {
     words(&question.text) + question.options.iter().map(|option| count(option)).sum::<usize>()
 }
 
-/// The finding about a text that is too long.
+/// The error for a text that is too long.
 pub(crate) fn too_long(what: &str, words: usize) -> Option<String> {
     (words > WORDS_MAX).then(|| format!("{what} has {words} words; at most {WORDS_MAX}"))
 }

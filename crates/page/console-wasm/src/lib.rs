@@ -1,10 +1,10 @@
-//! `console.wasm`: the console host with its shell and its tools, in an instance of its own.
+//! `console.wasm`: the console host with its shell and tools, as a separate Wasm instance.
 //!
-//! A cluster needs none of it to elect a leader, so it is fetched once there is one. `web/worker.js`
-//! makes the instance in the conductor's worker and calls it for each turn of the host; what crosses
-//! the border are postcard bytes ([`actor::HostOptions`], [`actor::HostInput`],
-//! [`actor::ConsoleTurn`]). The jq language is a module of its own again, which the worker fetches
-//! when the first jq runs ([`JqModule`]). A shell: it decides nothing.
+//! A cluster does not need it to elect a leader, so it is fetched after the first election.
+//! `web/worker.js` instantiates it in the conductor's worker and calls it for each turn of the
+//! host. Values cross the boundary as postcard bytes ([`actor::HostOptions`], [`actor::HostInput`],
+//! [`actor::ConsoleTurn`]). jq is another module, which the worker fetches on first use
+//! ([`JqModule`]). This crate is only glue and has no logic.
 
 #![deny(clippy::unwrap_used)]
 
@@ -29,16 +29,16 @@ thread_local! {
 
 #[wasm_bindgen]
 extern "C" {
-    /// Where `web/worker.js` keeps `jq.wasm`.
+    /// The handle of `jq.wasm` in `web/worker.js`.
     pub type JqModule;
 
-    /// A [`jq::Request`] in, a [`jq::Answer`] out: a function of its input. It returns once the answer
-    /// is there, and throws a text that says why there is none.
+    /// Maps an encoded [`jq::Request`] to a [`jq::Answer`]. It is pure and synchronous, and throws
+    /// an error message on failure.
     #[wasm_bindgen(method, catch)]
     fn run(this: &JqModule, request: &[u8]) -> Result<Vec<u8>, JsValue>;
 }
 
-/// Makes the host, once, before its first turn.
+/// Creates the host. Called once, before its first turn.
 #[wasm_bindgen]
 pub fn console_init(options: &[u8], jq: JqModule) {
     console_error_panic_hook::set_once();
@@ -52,7 +52,7 @@ pub fn console_init(options: &[u8], jq: JqModule) {
     HOST.set(Some(host));
 }
 
-/// One turn: time and inputs go in, what was done and how the host stands come out.
+/// Runs one turn: takes the time and inputs, and returns the outputs and the host's state.
 #[wasm_bindgen]
 pub fn console_turn(bytes: &[u8]) -> Vec<u8> {
     let (now, inputs): (Micros, Vec<HostInput>) =
@@ -66,7 +66,7 @@ pub fn console_turn(bytes: &[u8]) -> Vec<u8> {
     })
 }
 
-/// A question beside its turns: [`actor::Ask`] in, [`actor::Answer`] out.
+/// Answers a query outside the turns: [`actor::Ask`] in, [`actor::Answer`] out.
 #[wasm_bindgen]
 pub fn console_ask(bytes: &[u8]) -> Vec<u8> {
     let question: actor::Ask = frame::decode(bytes).expect("the lab of this very build wrote it");

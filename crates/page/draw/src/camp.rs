@@ -1,4 +1,5 @@
-//! Who stands together in the picture: a cluster, or a side of one that is cut in two.
+//! Groups members in the diagram into camps: one per cluster, or one per side of a network
+//! partition.
 
 use crate::Language;
 use crate::cluster::Cluster;
@@ -7,16 +8,16 @@ use crate::member::initials;
 use crate::tally::tally;
 use crate::{hex, texts};
 
-/// A part of the picture that has a ring of its own.
+/// A part of the diagram with its own ring of members.
 pub(crate) struct Camp {
-    /// Which of the clusters.
+    /// The index of its cluster.
     pub(crate) cluster: usize,
-    /// Members, then those that the cluster waits for, by id.
+    /// The member names, then the IDs of members that were added but never started.
     pub(crate) names: Vec<String>,
-    /// Lines below the ring, with their classes, each in more words and in fewer; none where there is one
-    /// camp alone.
+    /// The captions below the ring, each with its CSS class and its variants from longest to
+    /// shortest. Empty if there is only one camp.
     pub(crate) words: Vec<(&'static str, Vec<String>)>,
-    /// Whether this side of a cut can write.
+    /// Whether this side of a partition can commit writes.
     pub(crate) writes: Option<bool>,
 }
 
@@ -25,7 +26,7 @@ pub(crate) fn camps(clusters: &[Cluster], language: &Language) -> Vec<Camp> {
     for (index, cluster) in clusters.iter().enumerate() {
         let sides = cluster.sides();
         let is_cut = sides.len() > 1;
-        // Nobody has started those; they count where they could be started from.
+        // Members that never started are shown on the leader's side.
         let home = sides.iter().position(|side| side.leader.is_some()).unwrap_or(0);
         for (place, side) in sides.iter().enumerate() {
             let mut names: Vec<String> = side.members.iter().map(|m| m.name.clone()).collect();
@@ -56,7 +57,7 @@ fn name(cluster: &Cluster, language: &Language) -> String {
     }
 }
 
-/// The place of a member that never started.
+/// The label of a member that never started.
 pub(crate) fn absent_name(id: u64) -> String {
     hex(id)
 }

@@ -1,43 +1,43 @@
-//! Which members make a cluster, and who of them counts.
+//! Groups members into clusters and works out their quorums.
 //!
-//! A restored member, or a second set of members, is a cluster of its own beside the first. A
-//! quorum is one of voters of one cluster: learners, members that were removed and those of other
-//! clusters do not count, one that was added and never started does (etcd's `raft` counts the
-//! configuration, not processes). The configuration that counts is the one that the leader of the highest
-//! term in that cluster knows, so each member's view carries its cluster and its peers.
+//! A restored member, or a second set of members, forms a separate cluster. A quorum consists of
+//! the voters of one cluster. Learners, removed members and members of other clusters do not count,
+//! but a member that was added and never started does, because etcd's `raft` counts the
+//! configuration and not processes. The configuration used is that of the cluster's highest-term
+//! leader, so each member's view carries its cluster ID and peers.
 //!
-//! Who leads is who can commit: a leader that reaches a majority. Behind a cut there may be another one that
-//! has not noticed yet, or a candidate of a higher term, and neither of them can write.
+//! The effective leader is the one that reaches a quorum and so can commit. The other side of a
+//! partition may have a stale leader or a candidate with a higher term, and neither can write.
 
 use frame::{Frame, LinkView, MemberView, PeerView, Role, Status};
 
 /// The members of one cluster, in the order of the frame.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Cluster<'a> {
-    /// etcd's cluster id; 0 while no member has said it.
+    /// etcd's cluster ID, or 0 until a member reports it.
     pub id: u64,
     pub members: Vec<&'a MemberView>,
-    /// Its members by the word of the one who should know best; empty until anyone has said it.
+    /// The membership according to the most authoritative member. Empty until one reports it.
     peers: &'a [PeerView],
-    /// Those of the whole frame.
+    /// All links in the frame.
     links: &'a [LinkView],
 }
 
-/// Members of a cluster that have links to each other, over others if need be, and to no more of them.
+/// One side of a partition: a connected component of a cluster's members.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Side<'a> {
     pub members: Vec<&'a MemberView>,
-    /// Voters among them that run.
+    /// The number of running voters on this side.
     pub(crate) votes: usize,
     pub(crate) leader: Option<&'a MemberView>,
 }
 
-/// What a member is in its cluster.
+/// A member's role in the cluster configuration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Standing {
     Voter,
     Learner,
-    /// The cluster does not know it any more.
+    /// No longer in the configuration.
     Removed,
 }
 
@@ -66,7 +66,7 @@ pub fn cluster_of<'a>(frame: &'a Frame, member: &MemberView) -> Option<Cluster<'
     clusters(frame).into_iter().find(of)
 }
 
-/// The id of its cluster; who has not said one belongs to those that know it.
+/// A member's cluster ID. If it has not reported one, that of a member which lists it as a peer.
 fn home(member: &MemberView, frame: &Frame) -> u64 {
     let knows =
         |other: &&MemberView| member.id != 0 && other.peers.iter().any(|peer| peer.id == member.id);
@@ -77,20 +77,20 @@ fn home(member: &MemberView, frame: &Frame) -> u64 {
 }
 
 impl<'a> Cluster<'a> {
-    /// Who leads a majority, else who runs as its leader of the highest term: an older one may still
-    /// believe that it leads.
+    /// The leader that reaches a quorum, or else the running leader with the highest term. A stale
+    /// leader may not have stepped down yet.
     pub fn leader(&self) -> Option<&'a MemberView> {
         self.leading().or_else(|| self.on_top(|role| role == Role::Leader))
     }
 
-    /// The leader that reaches a majority, and so can write.
+    /// The leader that reaches a quorum, and so can write.
     pub fn leading(&self) -> Option<&'a MemberView> {
         let leaders = self.live(|role| role == Role::Leader);
         leaders.filter(|m| self.reach(m) >= self.quorum()).max_by_key(|m| m.term)
     }
 
-    /// The term that counts: of who leads, else of the newest entry or leader that is known. A candidate's
-    /// own is none yet.
+    /// The current term: the effective leader's, or else the highest of any known entry or leader.
+    /// A candidate's own term does not count yet.
     pub fn term(&self) -> u64 {
         let known = |m: &&MemberView| {
             let led = if m.role == Role::Leader || !m.leader.is_empty() { m.term } else { 0 };
@@ -100,7 +100,7 @@ impl<'a> Cluster<'a> {
         self.leading().map_or_else(newest, |leader| leader.term)
     }
 
-    /// How many voters agree at least on what is decided.
+    /// The quorum size.
     pub(crate) fn quorum(&self) -> usize {
         self.voters().len() / 2 + 1
     }
@@ -110,7 +110,7 @@ impl<'a> Cluster<'a> {
         self.members.iter().filter(|m| self.votes(m)).count()
     }
 
-    /// How many running voters a member can ask and hear from, itself among them.
+    /// The number of running voters with working links both to and from a member, including itself.
     pub(crate) fn reach(&self, from: &MemberView) -> usize {
         let is_cut = |to: &str| self.is_cut(&from.name, to) || self.is_cut(to, &from.name);
         let hears = |m: &&&MemberView| m.name == from.name || !is_cut(&m.name);
@@ -121,7 +121,7 @@ impl<'a> Cluster<'a> {
         self.links.iter().any(|link| link.cut && link.from == from && link.to == to)
     }
 
-    /// The parts that cuts have made of it; one where no cut goes all the way through.
+    /// The sides of a network partition. There is one if the members are still connected.
     pub fn sides(&self) -> Vec<Side<'a>> {
         let mut left = self.members.clone();
         let mut sides = Vec::new();
@@ -150,7 +150,7 @@ impl<'a> Cluster<'a> {
         Side { members, votes, leader }
     }
 
-    /// It runs and has a vote.
+    /// Whether the member is a running voter.
     pub(crate) fn votes(&self, member: &MemberView) -> bool {
         member.status == Status::Running && self.standing(member) == Standing::Voter
     }
@@ -176,7 +176,7 @@ impl<'a> Cluster<'a> {
         }
     }
 
-    /// Names of those who vote; who was added and never started has none.
+    /// The voters' names. A member that was added but never started has an empty name.
     pub(crate) fn voters(&self) -> Vec<&'a str> {
         if self.peers.is_empty() {
             let voters = self.members.iter().filter(|m| m.role != Role::Learner);
@@ -187,13 +187,13 @@ impl<'a> Cluster<'a> {
         self.peers.iter().filter(|peer| !peer.learner).map(name).collect()
     }
 
-    /// Members that the cluster has and the lab does not: added or named, but never started.
+    /// Members that are in the configuration but were never started.
     pub(crate) fn absent(&self) -> impl Iterator<Item = &'a PeerView> {
         self.peers.iter().filter(|peer| self.member(peer.id).is_none())
     }
 
-    /// A learner that may not be promoted yet: the leader knows less than nine tenths of its own
-    /// log to be there (M6).
+    /// Whether a learner is too far behind to be promoted: etcd requires its match index to be at
+    /// least 90% of the leader's.
     pub(crate) fn catches_up(&self, member: &MemberView) -> bool {
         let Some(leader) = self.leader() else { return false };
         self.standing(member) == Standing::Learner
@@ -204,7 +204,8 @@ impl<'a> Cluster<'a> {
         self.members.iter().find(|m| m.id == id).copied()
     }
 
-    /// The leader, else whoever runs, else anyone: of equals the one that has applied most.
+    /// The member whose configuration to trust: the leader, else a running member, else any. Ties
+    /// go to the highest applied index.
     fn witness(&self) -> Option<&'a MemberView> {
         let told = self.members.iter().filter(|m| !m.peers.is_empty());
         let rank = |m: &&&MemberView| {
@@ -215,7 +216,7 @@ impl<'a> Cluster<'a> {
     }
 }
 
-/// The last index that a leader knows to be in a member's log.
+/// A leader's match index for a member.
 pub(crate) fn matched(leader: &MemberView, member: &MemberView) -> u64 {
     let known = leader.matches.iter().find(|(name, _)| *name == member.name);
     known.map_or(0, |(_, index)| *index)

@@ -1,8 +1,8 @@
-//! Messages under way, placed between sender and receiver by virtual time.
+//! Messages in flight, positioned between sender and receiver by virtual time.
 //!
-//! At real speed a message of five milliseconds is gone before an eye sees it. Such a flight is
-//! drawn stretched over the window for which frames keep it; the legend says so. While time is
-//! held, or slow enough, the place is the exact one.
+//! At real speed a 5 ms message is too brief to see, so its flight is stretched over the window for
+//! which frames keep it, as the legend notes. When time is paused or slow enough, the position is
+//! exact.
 
 use crate::cluster::Cluster;
 use crate::glyph::{self, Turned};
@@ -11,11 +11,11 @@ use crate::{Group, Item, Shape, Sign, View, item, term_class};
 use frame::{FLIGHT_LINGER_WALL_MS, Flight, Frame, MemberView, MessageKind, Micros, Speed};
 use std::f64::consts::PI;
 
-/// So many of the newest are drawn; at high speed more would be a blur.
+/// Only this many of the newest are drawn. At high speed more would be a blur.
 const FLIGHTS_MAX: usize = 72;
-/// An arrived message fades for so long in virtual time.
+/// How long an arrived message takes to fade, in virtual time.
 const GLOW_US: Micros = 4_000;
-/// Where on its way a lost message breaks.
+/// The fraction of its path at which a lost message breaks up.
 const BREAK_AT: f64 = 0.55;
 
 pub(crate) fn draw(frame: &Frame, clusters: &[Cluster], place: &Place, view: &View) -> Vec<Group> {
@@ -23,10 +23,10 @@ pub(crate) fn draw(frame: &Frame, clusters: &[Cluster], place: &Place, view: &Vi
         MessageKind::LinkHeartbeat => view.keepalives,
         kind => !view.hides_heartbeats || !kind.is_heartbeat(),
     };
-    // That no heartbeat passes a cut is what its line says.
+    // The partition line already shows that heartbeats do not cross it.
     let is_told = |f: &&Flight| f.kind.is_heartbeat() && place.are_parted(&f.from, &f.to);
     let shown = frame.flights.iter().filter(is_shown).filter(|f| !is_told(f));
-    // One for each lane is enough where they all stand in one place.
+    // Static heartbeats on a lane overlap, so draw only one.
     let mut standing: Vec<(&str, &str)> = Vec::new();
     let shown = shown.rev().filter(|f| !stands(f, frame, view) || is_first(&mut standing, f));
     let terms: Vec<(&Cluster, u64)> = clusters.iter().map(|c| (c, c.term())).collect();
@@ -37,7 +37,7 @@ pub(crate) fn draw(frame: &Frame, clusters: &[Cluster], place: &Place, view: &Vi
     groups
 }
 
-/// Whether nothing stands on that lane yet; now something does.
+/// Marks the flight's lane as occupied, and returns whether it was free.
 fn is_first<'f>(standing: &mut Vec<(&'f str, &'f str)>, flight: &'f Flight) -> bool {
     let lane = (flight.from.as_str(), flight.to.as_str());
     let is_free = !standing.contains(&lane);
@@ -47,7 +47,7 @@ fn is_first<'f>(standing: &mut Vec<(&'f str, &'f str)>, flight: &'f Flight) -> b
     is_free
 }
 
-/// A heartbeat that a still picture shows halfway. Slow ones are where they are.
+/// Whether a heartbeat is drawn static at the midpoint. At slow speeds it has its real position.
 fn stands(flight: &Flight, frame: &Frame, view: &View) -> bool {
     let is_fast = !frame.held && frame.rate_us >= 1_000_000;
     view.still && is_fast && flight.kind.is_heartbeat() && !flight.lost
@@ -76,7 +76,7 @@ fn one(
     let home = terms.iter().find(|(cluster, _)| cluster.members.iter().any(is_end));
     let now = home.map_or(0, |(_, term)| *term);
     let mut class = format!("{} {}", glyph::class(flight), term_class(flight.term, now));
-    // A lost message reddens on the last third of its way.
+    // A lost message turns red on the last third of its path.
     if flight.lost && (broken > 0.0 || matches!(phase, Phase::Under(p) if p > 0.66)) {
         class += " lost";
     }
@@ -97,7 +97,7 @@ fn one(
 }
 
 enum Phase {
-    /// Part of the way, 0 to 1.
+    /// The fraction of the path covered, 0 to 1.
     Under(f64),
     /// Arrived or broken; how far faded, 0 to 1.
     Over(f64),
@@ -105,12 +105,12 @@ enum Phase {
 
 fn phase(flight: &Flight, frame: &Frame) -> Option<Phase> {
     let since = frame.time_us.checked_sub(flight.sent_us)?;
-    // Where time slows down by itself when something happens, every flight is seen as it is.
+    // At automatic speed, time slows down for events, so flights need no stretching.
     let is_exact = frame.held || frame.speed == Speed::Auto;
     let stretch =
         if is_exact { 0 } else { frame.rate_us.saturating_mul(FLIGHT_LINGER_WALL_MS) / 1000 };
     let glow = GLOW_US.max(stretch / 4);
-    // What breaks must still be seen breaking before its frame window ends.
+    // A lost message must finish breaking up before its frame window ends.
     let window = if flight.lost { stretch.saturating_sub(glow) } else { stretch };
     let whole = flight.arrives_us.saturating_sub(flight.sent_us).max(window).max(1);
     if since <= whole {

@@ -1,11 +1,11 @@
-//! The sign of each kind of message, and the legend of the whole picture.
+//! The symbol for each kind of message, and the diagram's legend.
 
 use crate::place::{Point, path};
 use crate::{Item, Language, Shape, item, text, texts};
 use frame::{Flight, MessageKind};
 use std::f64::consts::PI;
 
-/// A place and the direction of travel.
+/// A position and a direction of travel.
 #[derive(Clone, Copy)]
 pub(crate) struct Turned {
     pub(crate) at: Point,
@@ -13,7 +13,7 @@ pub(crate) struct Turned {
 }
 
 impl Turned {
-    /// A point given along the way and across it.
+    /// A point in coordinates along and across the direction of travel.
     fn point(self, along: f64, across: f64) -> Point {
         self.at.along(self.angle, along).along(self.angle + PI / 2.0, across)
     }
@@ -99,7 +99,7 @@ pub(crate) fn shapes(flight: &Flight, class: &str, turned: Turned) -> Vec<Item> 
             item(class, Shape::Path(turned.polygon(&[(2.0, 0.0), (-9.0, 7.0), (-9.0, -7.0)]))),
             item(class, Shape::Path(turned.polygon(&[(11.0, 0.0), (0.0, 7.0), (0.0, -7.0)]))),
         ],
-        // A tick along the line: the least news there is.
+        // Heartbeats carry the least information, so they are just a tick along the line.
         K::Heartbeat | K::HeartbeatReply | K::LinkHeartbeat => {
             let ends = [turned.point(-4.0, 0.0), turned.point(4.0, 0.0)];
             vec![item(class, Shape::Path(path(&ends, false)))]
@@ -113,13 +113,13 @@ pub(crate) fn shapes(flight: &Flight, class: &str, turned: Turned) -> Vec<Item> 
     items
 }
 
-/// One line of the legend: shapes around (0, 0) and what they mean.
+/// One line of the legend: shapes centred on (0, 0) and their meaning.
 pub struct Legend {
     pub items: Vec<Item>,
     pub words: &'static str,
 }
 
-/// Every sign of the picture that is not written out in words.
+/// Every symbol in the diagram that has no text label.
 pub fn legend(language: &Language) -> Vec<Legend> {
     use MessageKind as K;
     let messages: [(K, u32, &'static str); 10] = texts([

@@ -1,6 +1,6 @@
-//! The headline: the most useful true sentence about the whole cluster, and one that follows it.
+//! The headline: a one-sentence summary of the cluster's state, and a line of detail.
 //!
-//! A leader with a majority always has it, whatever somebody behind a cut believes.
+//! A leader with a quorum always takes precedence over members on the other side of a partition.
 
 use crate::cluster::{Cluster, clusters};
 use crate::tally::{Tally, beside, tally};
@@ -11,14 +11,15 @@ use frame::{Frame, Micros};
 pub struct Headline {
     pub text: String,
     pub detail: String,
-    /// Nobody can write, and no election will change that.
+    /// Writes are impossible and no election can fix that, or acknowledged writes were recently
+    /// lost.
     pub is_bad: bool,
 }
 
-/// A loss is news for so long.
+/// How long lost writes stay in the headline.
 const LOSS_US: Micros = 30_000_000;
 
-/// What is to be said of this moment.
+/// The headline for a frame.
 pub fn headline(frame: &Frame, language: &Language) -> Headline {
     let headline = of_all(frame, language);
     let lost = frame.losses.last().filter(|loss| frame.time_us < loss.time_us + LOSS_US);
@@ -58,7 +59,7 @@ fn of_all(frame: &Frame, language: &Language) -> Headline {
 fn of_one(cluster: &Cluster, language: &Language) -> Headline {
     let Tally { headline: text, detail, reserve, sound, agreed, needed, .. } =
         tally(cluster, language);
-    // Whether an entry is decided is news for as long as it is not.
+    // An uncommitted entry takes precedence over other details.
     let beside = beside(cluster, language).filter(|_| agreed >= needed);
     let detail = match (beside, cluster.leading()) {
         (Some(beside), _) => beside,
@@ -68,7 +69,7 @@ fn of_one(cluster: &Cluster, language: &Language) -> Headline {
     Headline { text, detail, is_bad: !sound }
 }
 
-/// What a side can do while the cluster is cut.
+/// The caption of one side of a partition.
 pub(crate) fn of_side(
     side: &crate::Side,
     cluster: &Cluster,

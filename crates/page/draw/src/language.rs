@@ -1,16 +1,16 @@
-//! What is said, in the reader's language.
+//! Translation of user-facing text.
 //!
-//! A text is known by its English words. They stand in the code, and are what is said where a language
-//! has no others. `cargo xtask tidy` reads all that stands in `say`, `fill`, `plural` and `texts` from the
-//! sources and compares it with the languages under `web/words/`.
-//! Left out: genders and cases, and plurals of more than two forms.
+//! The English text in the code is both the lookup key and the fallback. `cargo xtask tidy`
+//! extracts the arguments of `say`, `fill`, `plural` and `texts` from the sources and compares them
+//! with the translations under `web/words/`. Left out: grammatical gender and case, and more than
+//! two plural forms.
 
 use std::fmt::{Display, Write};
 
 /// A table from English texts to those of another language; the empty one is English.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Language {
-    /// In the order of the English texts' bytes.
+    /// Sorted by the bytes of the English text.
     pairs: &'static [(&'static str, &'static str)],
 }
 
@@ -25,20 +25,20 @@ impl PartialEq for Language {
 impl Language {
     pub const ENGLISH: Language = Language { pairs: &[] };
 
-    /// Reads lines of an English text, a tab, and the other one, in the order of the English texts'
-    /// bytes. The table stays for as long as the program runs.
+    /// Parses lines of English text, a tab and the translation, sorted by the English bytes. The
+    /// table is leaked.
     pub fn read(text: &'static str) -> Language {
         let pairs: Vec<_> = text.lines().filter_map(|line| line.split_once('\t')).collect();
         Language { pairs: pairs.leak() }
     }
 
-    /// The text in this language, else as it is.
+    /// The translation, or the English text if there is none.
     pub fn say<'t>(&self, english: &'t str) -> &'t str {
         let found = self.pairs.binary_search_by(|(key, _)| (*key).cmp(english));
         found.map_or(english, |at| self.pairs[at].1)
     }
 
-    /// The same with values in the places `{0}`, `{1}` and so on.
+    /// Translates the text and substitutes `values` for `{0}`, `{1}` and so on.
     pub fn fill(&self, english: &'static str, values: &[&dyn Display]) -> String {
         let mut parts = self.say(english).split('{');
         let mut filled = parts.next().unwrap_or_default().to_string();
@@ -55,18 +55,18 @@ impl Language {
     }
 }
 
-/// The text for one, or for any other number.
+/// Chooses the singular or plural text.
 pub fn plural(count: u64, one: &'static str, other: &'static str) -> &'static str {
     if count == 1 { one } else { other }
 }
 
-/// Marks a table of texts that are said elsewhere.
+/// Marks texts for extraction that are translated later.
 pub const fn texts<T>(texts: T) -> T {
     texts
 }
 
-/// A text as no language has it, for tests: in brackets, with accents, and about 40 % longer. What stands
-/// in braces or backquotes stays.
+/// Pseudo-localises a text for tests: bracketed, accented and about 40% longer. Text in braces or
+/// backquotes is unchanged.
 pub fn pseudo(english: &str) -> String {
     const LETTERS: [(char, char); 11] = [
         ('a', 'á'),
@@ -92,7 +92,7 @@ pub fn pseudo(english: &str) -> String {
         let accented = LETTERS.iter().find(|(plain, _)| *plain == c && !is_kept);
         text.push(accented.map_or(c, |(_, accented)| *accented));
     }
-    // A space before every seventh letter, as words of a longer text have them.
+    // Put a space at every seventh position so that the padding wraps like words.
     for place in 0..english.chars().count() * 2 / 5 {
         text.push(if place % 7 == 0 { ' ' } else { 'õ' });
     }
@@ -107,7 +107,7 @@ mod tests {
     const GERMAN: &str = "Close\tSchließen\nno pair\n{0} of {1} steps\tvon {1} Schritten {0}";
 
     #[test]
-    fn a_language_says_what_it_knows_and_the_rest_in_english() {
+    fn missing_translations_fall_back_to_english() {
         let german = Language::read(GERMAN);
         for (language, english, said) in [
             (german, "Close", "Schließen"),
@@ -121,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn each_language_puts_values_where_it_wants_them() {
+    fn translations_can_reorder_placeholders() {
         let german = Language::read(GERMAN);
         let values: [&dyn Display; 2] = [&2, &"five"];
         for (language, english, said) in [
@@ -137,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn pseudo_words_are_longer_and_keep_what_is_no_word() {
+    fn the_pseudo_locale_pads_text_and_keeps_placeholders_and_code() {
         for (english, said) in [
             ("Close", "⟦Çlösé õ⟧"),
             ("{0} of {1}", "⟦{0} öf {1} õõõ⟧"),

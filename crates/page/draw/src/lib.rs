@@ -1,12 +1,13 @@
-//! Pure drawing: a [`Frame`] becomes a list of shapes with classes, and words that say the same.
+//! Pure drawing: turns a [`Frame`] into shapes with CSS classes, and into an equivalent text
+//! description.
 //!
-//! Nothing here knows a browser. [`draw`] is a function of the frame and of the [`View`] (size of
-//! the pane, selection, language); the page turns each [`Group`] into one SVG group. Every sign is listed in
-//! [`legend`], and [`words`] is the text twin of the picture, for screen readers and for anyone
-//! who would rather read.
+//! Nothing here depends on a browser. [`draw`] is a function of the frame and the [`View`] (pane
+//! size, selection, language), and the page renders each [`Group`] as one SVG group. [`legend`]
+//! lists every symbol. [`words`] is the diagram's text alternative, for screen readers and users
+//! who prefer text.
 //!
-//! Coordinates are pixels of the pane, as `f64`: this is display, nothing is computed from it.
-//! Left out: zoom, and any drawing of what a frame does not carry.
+//! Coordinates are pane pixels. They are `f64` because they are only displayed and never affect the
+//! simulation. Left out: zoom, and any state that a frame does not carry.
 
 mod camp;
 mod client;
@@ -40,7 +41,7 @@ use camp::{Camp, camps};
 use frame::{Frame, MemberView, MessageKind, Role, Status};
 use place::{Cell, Ground, Place};
 
-/// What the page decides about the picture.
+/// The display options set by the page.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct View {
     /// Size of the pane in pixels.
@@ -52,16 +53,17 @@ pub struct View {
     pub keepalives: bool,
     /// Leaves raft's heartbeats out.
     pub hides_heartbeats: bool,
-    /// Heartbeats stand still where at real speed they would run.
+    /// Draws heartbeats static instead of animating them at real speed.
     pub still: bool,
-    /// No frame has come yet: members are drawn as places.
+    /// No frame has arrived yet, so members are drawn as placeholders.
     pub starting: bool,
-    /// In which the picture's words are.
+    /// The language of the diagram's text.
     pub language: Language,
 }
 
-/// What to draw, back to front. `width` and `height` are the picture's own, of the pane's shape: smaller than
-/// the pane where all can be drawn larger, and larger where the pane is too small for what has to be said.
+/// The groups to draw, back to front. `width` and `height` are the diagram's own size, with the
+/// pane's aspect ratio. They are smaller than the pane if the diagram can be scaled up, and larger
+/// if it must be scaled down.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Scene {
     pub width: f64,
@@ -80,20 +82,20 @@ pub struct Group {
     pub items: Vec<Item>,
 }
 
-/// What a group stands for.
+/// The entity that a group represents.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Sign {
     /// The arc of the cluster with that id.
     Quorum {
         cluster: u64,
     },
-    /// A cluster where there are several, or one side of a cut, with its own words. The first of its members
-    /// tells it from others.
+    /// One of several clusters, or one side of a partition, with its captions. Its first member
+    /// identifies it.
     Camp {
         cluster: u64,
         first: String,
     },
-    /// A place that waits for a member: added, but never started.
+    /// The placeholder for a member that was added but never started.
     Absent {
         id: u64,
     },
@@ -146,7 +148,7 @@ pub struct Item {
 }
 
 impl Item {
-    /// Its words are no language's: a name, or a call as etcd has it.
+    /// Whether the text is data that is not translated, such as a name or an etcd method.
     pub fn is_data(&self) -> bool {
         ["name", "client-name", "call", "service"]
             .contains(&self.class.split(' ').next().unwrap_or_default())
@@ -175,11 +177,11 @@ pub enum Shape {
     },
 }
 
-/// Stripe patterns that terms take in turn.
+/// The number of stripe patterns that terms cycle through.
 pub const TERM_PATTERNS: u64 = 8;
 
-/// The class of a term's fill. The term that counts now has one strong colour, older ones are the paler the
-/// older they are, and one that nobody leads yet has none.
+/// The CSS class of a term's fill. The current term has a strong colour, older terms are
+/// progressively paler, and a term without a leader yet has none.
 pub fn term_class(term: u64, now: u64) -> &'static str {
     match now.checked_sub(term) {
         _ if term == 0 => "term-none",
@@ -191,7 +193,7 @@ pub fn term_class(term: u64, now: u64) -> &'static str {
     }
 }
 
-/// Draws one moment.
+/// Draws one frame.
 pub fn draw(frame: &Frame, view: &View) -> Scene {
     if machines::are_empty(frame) {
         return machines::draw(frame, view);
@@ -200,7 +202,7 @@ pub fn draw(frame: &Frame, view: &View) -> Scene {
     let camps = camps(&clusters, &view.language);
     let above = machines::above(frame, view);
     let place = Place::new(&camps, above.as_ref().unwrap_or(view));
-    // The picture keeps the shape of its pane.
+    // Keep the pane's aspect ratio.
     let height = above.map_or(place.height, |above| place.height * view.height / above.height);
     let mut groups: Vec<Group> = Vec::new();
     let each = || camps.iter().zip(&place.grounds);
@@ -233,7 +235,7 @@ pub fn draw(frame: &Frame, view: &View) -> Scene {
     Scene { width: place.width, height, groups }
 }
 
-/// A camp's ground, with its words below the ring.
+/// A camp's background, with its captions below the ring.
 fn camp_group(camp: &Camp, ground: &Ground, clusters: &[Cluster]) -> Group {
     let cell = ground.cell;
     let x = cell.x + cell.width / 2.0;
@@ -255,7 +257,7 @@ fn camp_group(camp: &Camp, ground: &Ground, clusters: &[Cluster]) -> Group {
     Group { sign, title: words.join(". "), opacity: 1.0, items }
 }
 
-/// A frame for the time before the first one: the right number of members, nothing known of them.
+/// A frame to show before the first one arrives: the right number of members, with unknown state.
 pub fn placeholder(members: u32) -> Frame {
     let names: Vec<String> = (1..=members).map(|n| format!("m{n}")).collect();
     let links = names.iter().flat_map(|from| {
@@ -277,7 +279,7 @@ pub fn placeholder(members: u32) -> Frame {
     }
 }
 
-/// An id as etcd's log has it.
+/// Formats an ID as in etcd's log.
 fn hex(id: u64) -> String {
     format!("{id:x}")
 }

@@ -1,4 +1,4 @@
-//! Links: one lane for each direction, and a bar across what is cut.
+//! Links: one lane per direction, with a bar across it if it is cut.
 
 use crate::cluster::{Cluster, Standing};
 use crate::place::{LANE, Place, Point, path};
@@ -6,8 +6,8 @@ use crate::{Group, Item, Language, Shape, Sign, item, texts};
 use frame::{LinkView, Lock};
 use std::f64::consts::PI;
 
-/// Members of different clusters have nothing to say to each other, nor has one that was removed:
-/// between those only what was cut is drawn, so that it can be healed.
+/// Draws a link. Members of different clusters and removed members exchange no messages, so their
+/// links are drawn only when cut, so that they can be healed.
 pub(crate) fn draw(
     link: &LinkView,
     clusters: &[Cluster],
@@ -20,7 +20,7 @@ pub(crate) fn draw(
     let (start, end) = place.lane(&link.from, &link.to)?;
     let angle = start.angle_to(end);
     let line = path(&[start, end], false);
-    // The cut itself is drawn where it has parted a cluster; its links can still be pressed.
+    // A full partition is drawn as one dividing line. Its links remain clickable.
     let is_across = place.are_parted(&link.from, &link.to);
     let lane = match link.cut {
         true if is_across => "lane across",
@@ -37,7 +37,7 @@ pub(crate) fn draw(
         items.push(item("bar", Shape::Path(path(&[inner, outer], false))));
         items.push(item("bar-head", Shape::Path(head(middle, angle))));
     }
-    // One for both directions.
+    // One padlock for both directions.
     if link.from < link.to && !link.cut {
         items.extend(padlock(link.lock, middle.along(angle - PI / 2.0, LANE)));
     }
@@ -54,14 +54,14 @@ fn joins(cluster: &Cluster, link: &LinkView) -> bool {
     belongs(&link.from) && belongs(&link.to)
 }
 
-/// An arrow head just before the bar: which direction is cut.
+/// An arrowhead just before the bar, showing which direction is cut.
 fn head(at: Point, angle: f64) -> String {
     let tip = at.along(angle, -4.0);
     let back = tip.along(angle, -8.0);
     path(&[tip, back.along(angle + PI / 2.0, 4.0), back.along(angle - PI / 2.0, 4.0)], true)
 }
 
-/// A lock is closed where two members take each other's certificates.
+/// The padlock is closed if the two members accept each other's certificates.
 fn padlock(lock: Lock, at: Point) -> Vec<Item> {
     let (x, y) = (at.x, at.y);
     let corner = |dx: f64, dy: f64| Point { x: x + dx, y: y + dy };

@@ -1,7 +1,7 @@
-//! Machines as places: what runs on them lives in them, and the others wait below the picture.
+//! Machines: drawn as boxes around their members, or in a row below the diagram if they have none.
 //!
-//! What can be read of a machine at once is its name, where it is and a service that does not run as it should.
-//! The rest is in its title: all services, and where somebody listens.
+//! A box shows the machine's name and address and its most notable service. Its tooltip lists all
+//! services and listening addresses.
 
 use crate::measure::Style;
 use crate::member::initials;
@@ -10,36 +10,37 @@ use crate::room::{Beside, LINE, TIMER};
 use crate::{Group, Item, Language, Scene, Shape, Sign, View, item, text};
 use frame::{Frame, HostView, MemberView, Status};
 
-/// Least size of a machine's place, with its name and address.
+/// The minimum size of a machine's box, including its name and address.
 const WIDTH: f64 = 170.0;
 const HEIGHT: f64 = 130.0;
-/// They do not grow beyond this.
+/// The maximum height of a box.
 const HEIGHT_MAX: f64 = 190.0;
-/// Of the picture's height, what those without a member get below it: two lines, and no more than this.
+/// The row of machines without a member is two lines high, but at most `ROW_PART_MAX` of the
+/// diagram's height.
 const ROW: f64 = 44.0;
 const ROW_PART_MAX: f64 = 0.3;
 
 /// From the edge of a member's disc to above its crown.
 const CROWN: f64 = 34.0;
 
-/// The machines of a frame: each has a console of its own, whose further ones are named after it.
+/// The machines of a frame. Hosts with a `:` in their name are a machine's additional consoles.
 fn machines(frame: &Frame) -> Vec<&HostView> {
     let all = frame.hosts.iter().filter(|host| !host.address.is_empty());
     all.filter(|host| !host.name.contains(':')).collect()
 }
 
-/// Machines of their own addresses, and no member on any of them.
+/// Whether the frame has machines but no members.
 pub(crate) fn are_empty(frame: &Frame) -> bool {
     frame.members.is_empty() && !machines(frame).is_empty()
 }
 
-/// Machines that no member is on; the client stands in the picture.
+/// The machines without a member, except the first, which is drawn as the client.
 fn idle(frame: &Frame) -> Vec<&HostView> {
     let is_home = |host: &HostView| frame.members.iter().any(|m| m.machine == host.name);
     machines(frame).into_iter().skip(1).filter(|host| !is_home(host)).collect()
 }
 
-/// The prompt of the first console is there.
+/// Whether the first console is currently logged in to this machine.
 fn is_here(host: &HostView, frame: &Frame) -> bool {
     frame.hosts.first().is_some_and(|first| first.at == host.name)
 }
@@ -47,14 +48,14 @@ fn is_here(host: &HostView, frame: &Frame) -> bool {
 pub(crate) fn draw(frame: &Frame, view: &View) -> Scene {
     let all = machines(frame);
     let count = all.len();
-    // As near to their own shape as the pane allows.
+    // Choose the grid that gives the boxes the largest scale.
     let stretch = |columns: usize| {
         let rows = count.div_ceil(columns);
         let (wide, high) = (view.width / columns as f64, view.height / rows as f64);
         (wide / WIDTH).min(high / HEIGHT)
     };
     let columns = (1..=count).max_by(|a, b| stretch(*a).total_cmp(&stretch(*b))).unwrap_or(1);
-    // Where they do not fit the picture is larger than its pane.
+    // If they do not fit, make the diagram larger than its pane.
     let scale = (1.0 / stretch(columns)).max(1.0);
     let (width, height) = (view.width * scale, view.height * scale);
     let rows = count.div_ceil(columns);
@@ -94,7 +95,7 @@ pub(crate) fn above(frame: &Frame, view: &View) -> Option<View> {
     (!idle(frame).is_empty()).then(|| View { height, ..view.clone() })
 }
 
-/// Machines without a member, side by side in the lowest part of a picture.
+/// Draws the machines without a member side by side at the bottom of the diagram.
 pub(crate) fn row(frame: &Frame, row: Cell, language: &Language) -> Vec<Group> {
     let all = idle(frame);
     let width = row.width / all.len().max(1) as f64;
@@ -111,7 +112,7 @@ pub(crate) fn row(frame: &Frame, row: Cell, language: &Language) -> Vec<Group> {
     all.iter().enumerate().map(place).collect()
 }
 
-/// The machine around a member and what is said below it.
+/// The machine's box around a member and its captions.
 pub(crate) fn home(
     member: &MemberView,
     frame: &Frame,
@@ -122,10 +123,10 @@ pub(crate) fn home(
     let Spot { at, captions, .. } = *place.spot(&member.name)?;
     let side = place.radius + TIMER;
     let (half, top, bottom) = match captions.beside {
-        // Where members stand close there is room around their discs alone.
+        // In a crowded layout the box encloses only the disc.
         _ if place.indexes <= 0.0 => (side - 3.0, at.y - side + 3.0, at.y + side - 3.0),
         Beside::Below => {
-            // Of its longest words, so that it keeps its size.
+            // Size for the longest captions, so that the box does not resize.
             let words = Style::of("role").width(&format!("{} \u{b7} follower", member.name));
             let words = words.max(Style::of("indexes").width("3.6.17 \u{b7} commit 1234"));
             let half = side.max(words.min(captions.width) / 2.0 + 8.0);
@@ -134,7 +135,7 @@ pub(crate) fn home(
         _ => (side, at.y - place.radius - CROWN, at.y + side),
     };
     let cell = Cell { x: at.x - half, y: top, width: 2.0 * half, height: bottom - top };
-    // Where a crown would be, if it ran.
+    // A stopped member has no crown, so show the service there.
     let is_down = member.status != Status::Running && place.indexes > 0.0;
     let line = (at.x, at.y - place.radius - CROWN / 2.0);
     let service = is_down.then(|| service(host, line, 2.0 * half - 14.0)).flatten();
@@ -142,7 +143,7 @@ pub(crate) fn home(
     Some(machine(host, cell, is_here(host, frame), items, language))
 }
 
-/// A place with what is drawn in it.
+/// A machine's box with its contents.
 fn machine(
     host: &HostView,
     cell: Cell,
@@ -160,7 +161,7 @@ fn line(class: &str, (x, y): (f64, f64), room: f64, texts: &[String]) -> Option<
     Style::of(class).fit(room, texts).map(|words| text(class, x, y, words))
 }
 
-/// The service that most needs a look: one that has failed or is still starting, else one that runs.
+/// The most notable service: one that has failed or is starting, else one that is running.
 fn service(host: &HostView, at: (f64, f64), room: f64) -> Option<Item> {
     let rank = |state: &str| {
         ["inactive", "active", "deactivating", "activating", "failed"]
@@ -186,7 +187,7 @@ fn title(host: &HostView, language: &Language) -> String {
     title
 }
 
-/// The machines in words.
+/// The text alternative for the machines.
 pub(crate) fn twin(frame: &Frame, language: &Language) -> Vec<String> {
     machines(frame).iter().map(|host| title(host, language)).collect()
 }

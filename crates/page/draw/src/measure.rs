@@ -1,12 +1,12 @@
-//! How much room words take, without a font at hand.
+//! Estimates text widths without access to a font.
 //!
-//! Widths are those of a wide sans serif (DejaVu and Verdana are about the widest that a page
-//! falls back to), rounded up: words that fit here fit in a browser. Sizes and weights repeat what
-//! `web/style.css` says of the classes.
+//! Widths are those of a wide sans serif (DejaVu and Verdana are about the widest fallback fonts),
+//! rounded up, so text that fits here fits in a browser. Sizes and weights duplicate those of the
+//! classes in `web/style.css`.
 
 use crate::{Item, Shape};
 
-/// A box around words, in pixels of the pane.
+/// The bounding box of a text, in pane pixels.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct TextBox {
     pub left: f64,
@@ -26,7 +26,7 @@ impl TextBox {
 }
 
 impl Item {
-    /// The room that its words take at most; nothing for other shapes.
+    /// An upper bound on the text's bounding box. `None` for other shapes.
     pub fn text_box(&self) -> Option<TextBox> {
         let Shape::Text { x, y, text } = &self.shape else { return None };
         let style = Style::of(&self.class);
@@ -41,7 +41,7 @@ impl Item {
     }
 }
 
-/// What a class makes of words.
+/// The text style of a CSS class.
 #[derive(Clone, Copy)]
 pub(crate) struct Style {
     /// Font size in pixels.
@@ -50,7 +50,7 @@ pub(crate) struct Style {
     anchor: Anchor,
 }
 
-/// Where a text has its place.
+/// The horizontal text anchor.
 #[derive(Clone, Copy)]
 enum Anchor {
     Start,
@@ -74,19 +74,19 @@ impl Style {
         Style { size, bold, anchor }
     }
 
-    /// At most so many pixels.
+    /// An upper bound on the text's width in pixels.
     pub(crate) fn width(self, text: &str) -> f64 {
         let em: f64 = text.chars().map(advance).sum();
         em * self.size * if self.bold { 1.13 } else { 1.0 }
     }
 
-    /// The first of these that fits as it is: half a number would be another number.
+    /// The first text that fits. Never truncates, because a truncated number would be misread.
     pub(crate) fn choose(self, width: f64, texts: &[String]) -> Option<String> {
         texts.iter().find(|text| self.width(text) <= width).cloned()
     }
 
-    /// The first of these that fits, or what fits of the last; nothing where a few letters would
-    /// say nothing.
+    /// The first text that fits, or else the last one truncated. `None` if too few characters would
+    /// remain.
     pub(crate) fn fit(self, width: f64, texts: &[String]) -> Option<String> {
         if let Some(text) = self.choose(width, texts) {
             return Some(text);
@@ -102,7 +102,7 @@ impl Style {
     }
 }
 
-/// Width of a character in parts of the font's size.
+/// A character's width in em.
 fn advance(c: char) -> f64 {
     match c {
         'i' | 'j' | 'l' | '\'' | '|' => 0.3,
@@ -113,7 +113,7 @@ fn advance(c: char) -> f64 {
         'm' | 'M' | 'W' | 'w' | '%' | '@' => 1.0,
         'a'..='z' | '0'..='9' => 0.645,
         'A'..='Z' | '_' | '"' | '?' => 0.8,
-        // With an accent a letter is as wide as without.
+        // Accented letters are as wide as unaccented ones.
         'à'..='ÿ' => 0.645,
         'À'..='ß' => 0.8,
         c if c.is_ascii() => 0.85,

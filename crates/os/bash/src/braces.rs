@@ -16,7 +16,7 @@ enum Atom {
     Part(Part),
 }
 
-/// The words that a word stands for, often just itself.
+/// Expands a word. A word without braces expands to itself.
 pub(crate) fn expand(word: &Word) -> Vec<Cow<'_, Word>> {
     let braces = |part: &Part| matches!(part, Part::Literal(text) if text.contains('{'));
     if !word.iter().any(braces) {

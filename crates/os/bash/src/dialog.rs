@@ -68,7 +68,7 @@ async fn enter(shell: &Shell, stdin: &Fd, io: &Io, prompt: &str) -> Entered {
     }
 }
 
-/// With its newline, unless the input ends there.
+/// Reads a line, including its newline if it has one.
 async fn line(stdin: &Fd) -> Vec<u8> {
     let mut line = Vec::new();
     while line.last() != Some(&b'\n') {

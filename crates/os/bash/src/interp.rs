@@ -337,7 +337,7 @@ impl Shell {
         Err(Flow::Fatal(1))
     }
 
-    /// Shows what runs, as `set -x` does.
+    /// Prints a trace line, as `set -x` does.
     pub(crate) async fn trace(&self, text: &str, io: &Io) {
         let prompt = self.var("PS4").unwrap_or("+ ");
         let first = prompt.chars().next().unwrap_or('+').to_string();

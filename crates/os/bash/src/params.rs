@@ -24,7 +24,7 @@ enum Chosen {
 }
 
 impl Param {
-    /// It may stand for no word at all, even in quotes.
+    /// Whether the parameter can expand to zero words, even in quotes.
     pub(crate) fn is_list(&self) -> bool {
         let each = self.name == "@" || self.index == Some(Index::Each) || self.indirect;
         each && !matches!(self.op, ParamOp::Length)

@@ -47,7 +47,7 @@ pub(crate) fn word(text: &str) -> String {
     }
 }
 
-/// The same of a word that may be empty.
+/// Like [`word`], but also quotes an empty word.
 pub(crate) fn word_or_empty(text: &str) -> String {
     if text.is_empty() { "''".into() } else { word(text) }
 }

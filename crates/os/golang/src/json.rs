@@ -78,7 +78,7 @@ pub fn string(text: &str) -> String {
     quoted
 }
 
-/// The same at the end of a text.
+/// Like [`string`], but appends to `out`.
 pub fn push_string(out: &mut String, text: &str) {
     out.push('"');
     // Copy runs that need no escaping in one piece.

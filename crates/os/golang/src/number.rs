@@ -62,7 +62,7 @@ pub fn parse_bool(text: &str) -> Result<bool, String> {
     }
 }
 
-/// A float as `strconv.FormatFloat(value, 'g', -1, 64)` writes it, which is what YAML shows.
+/// A float as `strconv.FormatFloat(value, 'g', -1, 64)` writes it, for YAML output.
 pub fn format_float(value: f64) -> String {
     // For the shortest form, Go picks the notation as if the precision were 6.
     format_shortest(value, -4, 6).unwrap_or_else(|| value.to_string())

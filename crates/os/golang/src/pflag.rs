@@ -15,7 +15,7 @@ pub enum Kind {
     Text,
     /// A comma-separated list; the first use replaces the default, later ones append.
     Slice,
-    /// The same, but each use is one item, commas and all.
+    /// A list with one item per use. Values are not split at commas.
     Array,
     Int,
     Uint,

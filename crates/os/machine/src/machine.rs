@@ -221,7 +221,7 @@ impl Machine {
         self.parts.output(output);
     }
 
-    /// Adds bytes to what the console shows, as part of the exec that runs there.
+    /// Appends bytes to the console output of the current exec.
     pub(crate) fn show(&self, stderr: bool, bytes: &[u8]) {
         let present = self.desk.exec.get();
         let mut outputs = self.parts.outputs.borrow_mut();

@@ -20,7 +20,7 @@ pub struct Unescaped {
     pub stop: bool,
 }
 
-/// Replaces escapes by the bytes that they stand for; unknown ones stay as they are.
+/// Decodes escapes. Unknown ones are left unchanged.
 pub fn unescape(text: &str, style: Style) -> Unescaped {
     let bytes = &uncarry(text);
     let (mut out, mut at) = (Vec::new(), 0);

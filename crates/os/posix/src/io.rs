@@ -187,7 +187,7 @@ impl Io {
         io
     }
 
-    /// The same with the keyboard as standard input.
+    /// Like [`Io::console`], with the keyboard as standard input.
     pub fn terminal(kernel: &Rc<dyn Kernel>) -> Io {
         Io::console(kernel).with(0, Fd::Keyboard(kernel.clone()))
     }

@@ -42,7 +42,7 @@ pub trait Kernel: Files + Processes + Time + Terminal + Sockets + DataDirs + Mem
     /// The same machine as another user sees it.
     fn as_user(&self, user: User) -> Rc<dyn Kernel>;
 
-    /// The same for a program of that release.
+    /// The view for a program of that release.
     fn as_release(&self, release: Release) -> Rc<dyn Kernel>;
 
     /// The same machine with a container's root file system.

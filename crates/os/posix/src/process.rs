@@ -88,7 +88,7 @@ impl Process {
         self.args.get(1..).unwrap_or_default()
     }
 
-    /// The same as text.
+    /// The arguments after the command name, as text.
     pub fn texts(&self) -> Vec<String> {
         texts(self.words())
     }

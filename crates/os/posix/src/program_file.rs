@@ -5,7 +5,7 @@
 
 use proto::Release;
 
-/// The program that a stub stands for.
+/// The contents of a stub executable.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ProgramFile {
     /// `etcd`, `etcdctl` or `etcdutl`, whatever the file is called.

@@ -102,7 +102,7 @@ impl Parts {
     }
 }
 
-/// The same for a time that may be before 1970.
+/// Like [`format_date`], for a time that may be before 1970.
 pub fn format_time(wall_us: i64, format: &str) -> String {
     let parts = Parts::of(wall_us);
     let mut out = String::new();

@@ -143,7 +143,7 @@ impl Default for Service {
 pub(crate) struct Loaded {
     /// Path and contents of the unit file, followed by its drop-ins.
     pub(crate) files: Vec<(String, String)>,
-    /// The error says why the unit cannot be used.
+    /// The configuration, or the error that makes the unit unusable.
     pub(crate) service: Result<Service, String>,
     /// Warnings about the files, for the journal.
     pub(crate) problems: Vec<String>,

@@ -4,7 +4,7 @@ use posix::{Options, Process, ToolResult, User, flag, format_time, maybe, value}
 
 use crate::when;
 
-/// Stands for `--rfc-3339`, which has no letter.
+/// A placeholder letter for `--rfc-3339`, which has no short form.
 const RFC_3339: char = '3';
 
 pub(super) const DATE: Options = Options::new(&[

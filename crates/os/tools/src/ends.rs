@@ -25,7 +25,7 @@ pub(crate) fn tail_start(all: &[u8], count: usize) -> usize {
     newlines.nth(count - 1).map_or(0, |(at, _)| at + 1)
 }
 
-/// A count, and whether it stands for "all but the last".
+/// Parses a count, and whether it means "all but the last".
 pub(crate) fn count(text: &str) -> Option<(usize, bool)> {
     let (text, all_but) = match text.strip_prefix('-') {
         Some(rest) => (rest, true),

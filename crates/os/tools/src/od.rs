@@ -24,7 +24,7 @@ pub(super) const OD: Options = Options::new(&[
 ])
 .without("--endian S --strings --traditional");
 
-/// Letters that stand for a whole `-t`.
+/// Options that are shorthands for a `-t` format.
 const SHORT: &[(char, &str)] = &[
     ('a', "a"),
     ('b', "o1"),
@@ -41,7 +41,7 @@ const SHORT: &[(char, &str)] = &[
 #[derive(Clone, Copy)]
 struct Format {
     letter: char,
-    /// Of one field, in bytes.
+    /// The size of one field in bytes.
     size: usize,
     /// The block's characters follow it.
     has_text: bool,

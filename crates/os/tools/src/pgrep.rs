@@ -3,7 +3,7 @@
 use posix::regex::finds;
 use posix::{ByteString, Options, Process, SIGTERM, ToolResult, flag, signal_number, value};
 
-/// Stands for an option without a letter.
+/// A placeholder letter for an option without a short form.
 const SIGNAL: char = '\u{1}';
 
 pub(super) const PGREP: Options = Options::new(&[

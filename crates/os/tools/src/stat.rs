@@ -52,7 +52,7 @@ pub(crate) fn mode_text(node: &Node) -> String {
     std::iter::once(first).chain((0..9).rev().map(sign)).collect()
 }
 
-/// Stands for an option without a letter.
+/// A placeholder letter for an option without a short form.
 const PRINTF: char = '\u{1}';
 
 pub(super) const STAT: Options = Options::new(&[

@@ -71,7 +71,7 @@ pub fn parse(text: &str) -> Result<List, SyntaxError> {
     Parser::new(text, 0).whole()
 }
 
-/// The same with aliases.
+/// Like [`parse`], with alias expansion.
 pub(crate) fn parse_with(text: &str, aliases: &Rc<Aliases>) -> Result<List, SyntaxError> {
     Parser { aliases: Some(aliases.clone()), ..Parser::new(text, 0) }.whole()
 }

@@ -142,7 +142,7 @@ pub(super) struct KeyIds {
     pub(super) issuer: Vec<u8>,
 }
 
-/// The extensions of a section. The error is openssl's, or says what is not in this lab.
+/// Builds the extensions of a section. The error is openssl's, or names an unsupported feature.
 pub(super) fn extensions(
     config: &Config,
     settings: &[(&str, &str)],

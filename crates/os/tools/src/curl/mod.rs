@@ -125,7 +125,7 @@ struct Transfer<'a> {
 type Outcome<T> = Result<Result<T, Failure>, Exit>;
 
 impl Transfer<'_> {
-    /// With `-m`'s limit.
+    /// Runs the transfer with the time limit of `-m`.
     async fn limited(&self, url: &str) -> Outcome<()> {
         let mut running = pin!(self.run(url));
         let mut limit =

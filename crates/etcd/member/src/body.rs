@@ -1,8 +1,8 @@
-//! Responses without their headers.
+//! Response bodies without their headers.
 //!
-//! What apply makes of a request is the same on every member, and a header is not: it names who
-//! answers. It is the first field of every response, so the member that answers puts it before the
-//! rest.
+//! The result of applying a request is the same on every member, but the header names the
+//! responding member. The header is the first field of every response, so that member prepends it
+//! to the body.
 
 use prost::Message;
 
@@ -16,13 +16,13 @@ pub(crate) struct Body {
 /// Which revision a header shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Header {
-    /// The store's when the answer leaves.
+    /// The store's revision at the time the response is sent.
     #[default]
     Current,
     Revision(i64),
-    /// Cluster and member only, as the membership API answers.
+    /// Cluster and member id only, as in responses of the membership API.
     WithoutRevision,
-    /// There is none.
+    /// The response has no header.
     Missing,
 }
 
@@ -37,7 +37,8 @@ impl Body {
     }
 }
 
-/// Takes the revision out of a response's header, so that the rest can be put behind the full one.
+/// Removes a response's header and keeps its revision, so that the full header can be prepended
+/// later.
 macro_rules! body_of {
     ($response:expr) => {{
         let mut response = $response;
@@ -49,7 +50,7 @@ macro_rules! body_of {
 pub(crate) use body_of;
 
 impl Header {
-    /// 0 is none of the store's revisions.
+    /// Revision 0 does not exist in the store and means the current revision.
     pub(crate) fn of_revision(revision: i64) -> Header {
         if revision == 0 { Header::Current } else { Header::Revision(revision) }
     }

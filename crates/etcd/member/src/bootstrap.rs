@@ -1,5 +1,5 @@
-//! Whether the flags that say who founds a cluster hold together (`VerifyBootstrap` and
-//! `VerifyJoinExisting` in `server/config`). Names that stand for addresses are not resolved.
+//! Validates the bootstrap flags (`VerifyBootstrap` and `VerifyJoinExisting` in `server/config`).
+//! Host names are not resolved.
 
 use proto::Profile;
 
@@ -7,7 +7,7 @@ use crate::PeerConfig;
 use crate::initial::unknown_name;
 use crate::order;
 
-/// What the flags of one member say of the cluster.
+/// The bootstrap flags of one member.
 #[derive(Clone, Copy, Debug)]
 pub struct Bootstrap<'f> {
     pub name: &'f str,
@@ -19,19 +19,19 @@ pub struct Bootstrap<'f> {
 }
 
 impl Bootstrap<'_> {
-    /// For a new cluster.
+    /// Validates the flags for a new cluster.
     ///
     /// # Errors
-    /// etcd's text.
+    /// etcd's error message.
     pub fn verify(&self) -> Result<(), String> {
         self.verify_urls(self.own_urls()?)?;
         self.verify_no_duplicate()
     }
 
-    /// For a cluster that runs already.
+    /// Validates the flags for joining an existing cluster.
     ///
     /// # Errors
-    /// etcd's text.
+    /// etcd's error message.
     pub fn verify_join(&self) -> Result<(), String> {
         self.own_urls()?;
         self.verify_no_duplicate()
@@ -85,7 +85,7 @@ impl Bootstrap<'_> {
         ))
     }
 
-    /// As Go's map of names and URLs prints.
+    /// Formats the initial cluster as Go prints its map of names to URLs.
     fn cluster_text(&self) -> String {
         let mut pairs: Vec<String> = self
             .initial_cluster
@@ -97,7 +97,7 @@ impl Bootstrap<'_> {
     }
 }
 
-/// Why two sorted lists of URLs are not the same.
+/// Describes the difference between two sorted lists of URLs.
 fn differing(one: &[String], other: &[String], profile: Profile) -> String {
     if one.len() != other.len() {
         let list = |urls: &[String]| {

@@ -1,13 +1,14 @@
-//! All chance in the lab: ChaCha8 keyed by (seed, purpose) and positioned by who draws and how
-//! often it has drawn.
+//! The lab's only source of randomness: ChaCha8 keyed by seed, purpose, caller and the caller's
+//! counter.
 //!
-//! A draw is a pure function of its position, never of the order of drawing, so moving one dial
-//! does not shift another, and windows, pauses and the number of workers cannot change a run.
+//! A random value is a pure function of that key and independent of call order. Changing one
+//! setting therefore does not shift the values of another, and time windows, pauses and the number
+//! of workers cannot change a run.
 
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::{RngCore, SeedableRng};
 
-/// What a draw is for. Each purpose has a stream of its own.
+/// The use of a random value. Each purpose has a separate stream.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u64)]
 pub enum Purpose {
@@ -28,7 +29,7 @@ pub enum Purpose {
     StartCrash = 15,
 }
 
-/// One word of chance at the position (`who`, `number`) of a purpose's stream.
+/// The random word at position (`who`, `number`) of a purpose's stream.
 pub fn draw(seed: u64, purpose: Purpose, who: u64, number: u64) -> u64 {
     let mut key = [0u8; 32];
     key[..8].copy_from_slice(&seed.to_le_bytes());
@@ -38,8 +39,8 @@ pub fn draw(seed: u64, purpose: Purpose, who: u64, number: u64) -> u64 {
     ChaCha8Rng::from_seed(key).next_u64()
 }
 
-/// A draw in `low..high`; `low` when the range is empty. The bias is below 2^-32 for ranges that
-/// fit 32 bits.
+/// A random value in `low..high`; `low` when the range is empty. The bias is below 2^-32 for ranges
+/// that fit 32 bits.
 pub fn draw_range(seed: u64, purpose: Purpose, who: u64, number: u64, low: u64, high: u64) -> u64 {
     let width = high.saturating_sub(low);
     if width <= 1 {
@@ -67,7 +68,7 @@ mod tests {
     }
 
     #[test]
-    fn ranges_are_kept() {
+    fn values_stay_within_the_range() {
         for number in 0..1000 {
             let value = draw_range(7, Purpose::ElectionTimeout, 1, number, 10, 20);
             assert!((10..20).contains(&value), "{value}");

@@ -1,7 +1,7 @@
-//! Membership changes as they stand in the log: etcd's `raftpb.ConfChange` with its JSON context
+//! Membership changes as stored in the log: etcd's `raftpb.ConfChange` with its JSON context
 //! (`ConfigChangeContext` in `etcdserver/api/membership`).
 //!
-//! These are etcd's bytes, as its WAL has them. Joint changes are not used by etcd's server.
+//! The encoding matches etcd's WAL. etcd's server does not use joint changes.
 
 use bytes::Bytes;
 use prost::Message as _;
@@ -10,16 +10,16 @@ use serde::{Deserialize, Serialize};
 
 use crate::MemberInfo;
 
-/// What a change does.
+/// The type of a membership change.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Kind {
-    /// A voter or a learner comes, or (`promote`) a learner becomes a voter.
+    /// Adds a voter or a learner, or (`promote`) promotes a learner to voter.
     Add {
         member: MemberInfo,
         promote: bool,
     },
     Remove,
-    /// Other peer URLs.
+    /// Changes the peer URLs.
     Update {
         member: MemberInfo,
     },
@@ -45,20 +45,20 @@ struct Context {
     is_promote: bool,
 }
 
-/// etcd's numbers.
+/// etcd's `ConfChangeType` values.
 const ADD_NODE: i32 = 0;
 const REMOVE_NODE: i32 = 1;
 const UPDATE_NODE: i32 = 2;
 const ADD_LEARNER_NODE: i32 = 3;
 
 impl Change {
-    /// The first members of a cluster are added by entries that every member computes alike (M2).
+    /// The entry that adds an initial member. Every member computes the same bootstrap entries.
     pub(crate) fn bootstrap(member: &MemberInfo) -> Bytes {
         let context = serde_json::to_vec(member).expect("a member is plain data");
         marshal(0, ADD_NODE, member.id, context)
     }
 
-    /// As etcd logs it.
+    /// Encodes the change as etcd logs it.
     pub(crate) fn marshal(&self) -> Bytes {
         let json = |member: &MemberInfo, is_promote| {
             let context = Context { member: member.clone(), is_promote };
@@ -81,7 +81,7 @@ impl Change {
     /// The reverse of [`Change::marshal`].
     ///
     /// # Errors
-    /// When the bytes are no conf change of etcd's: this member's log is not the cluster's.
+    /// The bytes are not an etcd conf change, so this member's log does not match the cluster's.
     pub(crate) fn unmarshal(data: &[u8]) -> Result<Change, String> {
         let change = raftpb::ConfChange::decode(data)
             .map_err(|e| format!("failed to unmarshal conf change: {e}"))?;
@@ -102,7 +102,7 @@ impl Change {
         Ok(Change { id: change.id, node_id: change.node_id, kind })
     }
 
-    /// A few words for a log cell.
+    /// A short label for the entry in the log view.
     pub(crate) fn label(&self) -> String {
         let who = |member: &MemberInfo| match member.name.as_str() {
             "" => format!("{:x}", self.node_id),
@@ -131,7 +131,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_kind_comes_back_from_its_bytes() {
+    fn every_kind_of_change_round_trips() {
         let urls = vec!["http://h:1".into()];
         let member = MemberInfo { id: 5, peer_urls: urls, ..MemberInfo::default() };
         let learner = MemberInfo { is_learner: true, ..member.clone() };

@@ -1,7 +1,7 @@
-//! What a member counts of itself since its process began, for `/metrics`.
+//! A member's counters since process start, for `/metrics`.
 //!
-//! Most of it can be seen in what goes in and comes out of a turn, and is counted there: no room has
-//! to think of it. Computing takes no time in the lab, so that only what waits has a duration.
+//! Most are derived from the inputs and outputs of a turn, so the other layers need no
+//! instrumentation. Computation takes no virtual time, so only waits have a duration.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,8 @@ use crate::data_dir::DB;
 use crate::io::{DiskOp, Output};
 use crate::{CallId, Micros};
 
-/// Upper edges of the buckets that etcd sorts the disk's durations into: 1 ms, and each twice the one before.
+/// The number of buckets in etcd's disk latency histograms. Their upper bounds start at 1 ms and
+/// double.
 pub(crate) const BUCKETS: usize = 14;
 const FIRST_BUCKET_US: Micros = 1_000;
 
@@ -34,14 +35,14 @@ pub(crate) struct Counters {
     pub(crate) calls: BTreeMap<String, Calls>,
     /// Calls that have no answer yet, with their method.
     open: BTreeMap<CallId, String>,
-    /// When the disk was asked for what it has not done yet.
+    /// The submission time of each pending disk operation.
     unsynced: BTreeMap<u64, Micros>,
 }
 
-/// A histogram of Prometheus'.
+/// A Prometheus histogram.
 #[derive(Default)]
 pub(crate) struct Durations {
-    /// How many were in each bucket and in none before it; longer ones are only in `count`.
+    /// Non-cumulative counts per bucket; longer durations are only in `count`.
     pub(crate) buckets: [u64; BUCKETS],
     pub(crate) count: u64,
     pub(crate) sum_us: Micros,
@@ -75,7 +76,7 @@ pub(crate) struct Traffic {
 #[derive(Default)]
 pub(crate) struct Calls {
     pub(crate) started: u64,
-    /// By how they ended; `None` is OK.
+    /// By status code; `None` is OK.
     pub(crate) handled: BTreeMap<Option<u32>, u64>,
 }
 
@@ -95,7 +96,7 @@ impl Durations {
 }
 
 impl Counters {
-    /// A call of gRPC's, or a stream, has come.
+    /// Counts a new gRPC call or stream.
     pub(crate) fn call_started(&mut self, call: CallId, method: &str) {
         if method == proto::http::METHOD {
             return;
@@ -135,7 +136,7 @@ impl Counters {
         }
     }
 
-    /// What has left in a turn.
+    /// Counts the outputs of a turn.
     pub(crate) fn left(&mut self, now: Micros, outputs: &[Output]) {
         for output in outputs {
             match output {
@@ -156,7 +157,8 @@ impl Counters {
                         }
                         _ => false,
                     };
-                    // The file is written whole, and nobody waits for it.
+                    // The file is written in one operation that nothing waits for, so the duration
+                    // is 0.
                     for _ in ops.iter().filter(is_backend) {
                         self.backend_commit.observe(0);
                     }

@@ -1,7 +1,8 @@
-//! What lies in a data directory, by etcd's names: `member/wal`, `member/snap` and `member/snap/db`.
+//! The layout of a data directory, with etcd's names: `member/wal`, `member/snap` and
+//! `member/snap/db`.
 //!
-//! Mirrors `recoverSnapshotBackend` of `etcdserver/backend.go`: which database a start reads. Which
-//! files of the log it reads is for `consensus`.
+//! Mirrors `recoverSnapshotBackend` of `etcdserver/backend.go`, which selects the database at
+//! startup. `consensus` selects the WAL files.
 
 use bytes::Bytes;
 use prost::Message as _;
@@ -16,18 +17,18 @@ pub(crate) const SNAP_DIR: &str = "member/snap/";
 /// The backend.
 pub(crate) const DB: &str = "member/snap/db";
 
-/// Whether a file with this path in a data directory is one of the log. A directory without any is one
-/// for a new member, whatever else lies in it (`wal.Exist`).
+/// Whether this path in a data directory is a WAL file. A directory without WAL files belongs to a
+/// new member, regardless of its other contents (`wal.Exist`).
 pub fn is_log_file(path: &str) -> bool {
     log_place(path).is_some()
 }
 
-/// A log file's number and its first entry, which its name tells.
+/// Parses the sequence number and first index from a WAL file's path.
 fn log_place(path: &str) -> Option<(u64, u64)> {
     wal::parse_file_name(path.strip_prefix(WAL_DIR)?)
 }
 
-/// Whose directory it is, as the log's first record says.
+/// The member and cluster that own the directory, from the WAL's metadata record.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Owner {
     pub(crate) member_id: u64,
@@ -39,14 +40,14 @@ impl Owner {
         Metadata { node_id: self.member_id, cluster_id: self.cluster_id }.encode_to_vec()
     }
 
-    /// None for what is no such record.
+    /// Returns `None` if the bytes are not a metadata record.
     pub(crate) fn decode(record: Bytes) -> Option<Owner> {
         let Metadata { node_id, cluster_id } = Metadata::decode(record).ok()?;
         Some(Owner { member_id: node_id, cluster_id })
     }
 }
 
-/// The id of the member whose log lies there; none for a directory without one that can be read.
+/// The member id in the directory's WAL; `None` if there is no readable WAL.
 pub fn id_on_disk(disk: &[DiskFile]) -> Option<u64> {
     let dir = DataDir::new(disk);
     let first = dir.segments.first()?;
@@ -83,7 +84,7 @@ impl<'a> DataDir<'a> {
         DataDir { files, segments }
     }
 
-    /// `wal.Exist`: a directory without a log is one for a new member.
+    /// `wal.Exist`: a directory without a log belongs to a new member.
     pub(crate) fn has_log(&self) -> bool {
         !self.segments.is_empty()
     }
@@ -106,12 +107,11 @@ impl<'a> DataDir<'a> {
         found.into_iter().map(|(_, path)| path).collect()
     }
 
-    /// The backend's file that goes with a snapshot at `index` (0 for none), and what makes it the
-    /// backend if it is not yet: that of a snapshot which came from the leader waits under a name of
-    /// its own. None when there is none.
+    /// The backend file that matches a snapshot at `index` (0 for no snapshot), if any. If it was
+    /// received from the leader and still has its temporary name, also returns the rename.
     ///
     /// # Errors
-    /// When the database is older than the snapshot and the one that came with it is not there.
+    /// The database is older than the snapshot, and the snapshot's own database is missing.
     pub(crate) fn db(
         &self,
         index: u64,

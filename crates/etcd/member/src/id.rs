@@ -1,4 +1,4 @@
-//! Member and cluster ids as etcd computes them (rule M1; `etcdserver/api/membership/member.go`).
+//! Member and cluster ids as etcd computes them (`etcdserver/api/membership/member.go`).
 
 use sha1::{Digest, Sha1};
 

@@ -1,9 +1,9 @@
-//! The members of a new cluster as every one of them computes them from its flags (M1, M2).
+//! The members of a new cluster, which every member computes identically from its flags.
 
 use crate::{MemberConfig, MemberInfo, id};
 
 pub(crate) struct Initial {
-    /// Which of them this one is.
+    /// This member's id.
     pub(crate) own: u64,
     pub(crate) cluster_id: u64,
     /// In order of their ids.
@@ -11,10 +11,10 @@ pub(crate) struct Initial {
 }
 
 impl Initial {
-    /// Ids from URLs and token.
+    /// Computes the ids from the peer URLs and the cluster token.
     ///
     /// # Errors
-    /// This member's name is not among them.
+    /// This member's name is not in the initial cluster.
     pub(crate) fn new(config: &MemberConfig) -> Result<Initial, String> {
         let mut members: Vec<MemberInfo> = config
             .initial_cluster

@@ -1,7 +1,7 @@
-//! What goes into and comes out of a member.
+//! The inputs and outputs of a member.
 //!
-//! Both are plain data that can travel to a worker, be recorded, and be hashed: the trace hash of
-//! a run covers all of them, so every field is part of what "the same run" means.
+//! Both are plain data that can be sent to a worker, recorded and hashed. The trace hash of a run
+//! covers all of them, so every field counts when two runs are compared.
 
 use std::ops::Range;
 
@@ -15,14 +15,14 @@ use crate::{DiskFile, MemberConfig};
 /// One call of one client, unique in the session.
 pub type CallId = u64;
 
-/// What can happen to a member.
+/// An event delivered to a member.
 #[derive(Clone, Debug, PartialEq, Hash, Serialize, Deserialize)]
 pub enum Input {
-    /// The process starts with what its data directory holds.
+    /// The process starts with the contents of its data directory.
     Start { config: Box<MemberConfig>, disk: Vec<DiskFile> },
     /// [`crate::TICK_US`] of this member's clock have passed.
     Tick,
-    /// A message of another member's raft (or an empty one: rafthttp's link heartbeat).
+    /// A raft message from another member; an empty one is rafthttp's link heartbeat.
     Peer { from: u64, bytes: Bytes },
     /// The connection to a peer broke: its process is gone.
     PeerLost { peer: u64 },
@@ -30,19 +30,20 @@ pub enum Input {
     Call { call: CallId, method: String, metadata: Metadata, request: Bytes },
     /// A stream is opened; its messages follow as [`Input::Message`]s.
     Open { call: CallId, method: String, metadata: Metadata },
-    /// A message of the client's on an open stream.
+    /// A client message on an open stream.
     Message { call: CallId, message: Bytes },
     /// The client will send no more on this stream.
     CloseSend { call: CallId },
     /// The caller gave up or went away.
     CancelCall { call: CallId },
-    /// The disk finished an operation that asked for it.
+    /// The disk finished an operation that requested a notification.
     DiskDone { op: u64 },
     /// An operation failed, and everything after it.
     DiskFailed { reason: String },
     /// Its machine's wall clock was moved ([`MemberConfig::epoch_us`]).
     Clock { epoch_us: u64 },
-    /// Somebody on its machine looks at its files. etcd commits its backend every 100 ms; here it is done when it shows.
+    /// A user is about to read the member's files, so commit the backend. etcd commits every 100
+    /// ms; here the commit is deferred until it is observable.
     Commit,
     /// SIGTERM.
     Stop,
@@ -50,25 +51,25 @@ pub enum Input {
     Trap,
 }
 
-/// What a member can do.
+/// An effect produced by a member.
 #[derive(Clone, Debug, PartialEq, Hash, Serialize, Deserialize)]
 pub enum Output {
-    /// A message to a peer. Kind, entries and text are for the picture alone.
+    /// A message to a peer. The label is used only by the diagram.
     Peer { to: u64, bytes: Bytes, label: PeerLabel },
-    /// A message of an open stream's answer.
+    /// A response message on an open stream.
     Message { call: CallId, message: Bytes },
     /// The answer to a call, or the end of a stream (then an `Ok` is empty). `index` is the log
     /// entry that it acknowledges, 0 for none.
     Reply { call: CallId, result: Result<Bytes, Status>, index: u64 },
     /// Disk operations, to be done in order. `op` 0 wants no [`Input::DiskDone`].
     Disk { op: u64, ops: Vec<DiskOp> },
-    /// Something worth telling: for checkers, the event log and the picture.
+    /// A trace event for the checkers, the event log and the diagram.
     Trace(Trace),
     /// A graceful stop is complete.
     Exited,
-    /// It was removed from the cluster, and its process ends (M8).
+    /// The member was removed from the cluster, and its process exits.
     Removed,
-    /// The member cannot go on and says why; its process ends.
+    /// The member hit a fatal error, and its process exits.
     Fatal { reason: String },
 }
 
@@ -77,7 +78,7 @@ pub enum Output {
 pub struct PeerLabel {
     pub kind: MessageKind,
     pub term: u64,
-    /// Index of the entry before those carried, or the index the message speaks of.
+    /// Index of the entry before those carried, or the index that the message refers to.
     pub index: u64,
     pub log_term: u64,
     pub commit: u64,
@@ -88,17 +89,18 @@ pub struct PeerLabel {
 /// One operation on a member's disk.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum DiskOp {
-    /// Adds bytes at the end of a file, which is made when missing. Not durable before a sync.
+    /// Appends bytes to a file, creating it if missing. Not durable before a sync.
     Append { path: String, bytes: Bytes },
     /// Everything written to the file so far becomes durable.
     Sync { path: String },
     /// Replaces the file as a whole, durably, or not at all (write, sync, rename).
     Replace { path: String, bytes: Bytes },
-    /// The same, but the file keeps what it has in this place; `bytes` are what comes before and behind.
+    /// Like `Replace`, but the range `kept` is preserved; `bytes` is the content before and after
+    /// it.
     ReplaceAround { path: String, kept: Range<u64>, bytes: Bytes },
     /// Shortens the file, durably (repair of a torn tail).
     Truncate { path: String, len: u64 },
-    /// Gives a file another name, durably; one that has that name is gone.
+    /// Renames a file durably, replacing any file with the target name.
     Rename { from: String, to: String },
     /// Deletes a file, durably.
     Remove { path: String },
@@ -112,16 +114,16 @@ pub struct LogDigest {
     pub digest: u64,
 }
 
-/// An applied entry as the checkers of clients want it.
+/// An applied entry, for the checkers of client histories.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct AppliedEntry {
-    /// The request; empty for what is none (a new leader's first entry, a membership change).
+    /// The request; empty for other entries (a new leader's first entry, a membership change).
     pub data: Bytes,
-    /// It was turned away before the store saw it: no permission, or an alarm is up (A14, K2).
+    /// The request was rejected before it reached the store: permission denied, or an active alarm.
     pub refused: bool,
 }
 
-/// What a member tells about itself.
+/// An event that a member reports about itself.
 #[derive(Clone, Debug, PartialEq, Hash, Serialize, Deserialize)]
 pub enum Trace {
     /// It started from disk with this log and this commit index.
@@ -145,7 +147,7 @@ pub enum Trace {
         term: u64,
         vote: u64,
     },
-    /// Entries from `first_index` on replace what stood there.
+    /// These entries replace any existing ones from `first_index` on.
     Appended {
         first_index: u64,
         log: Vec<LogDigest>,
@@ -153,12 +155,12 @@ pub enum Trace {
     Committed {
         index: u64,
     },
-    /// A snapshot of the leader's takes the place of the log up to `index`.
+    /// A snapshot from the leader replaces the log up to `index`.
     Snapshot {
         index: u64,
         term: u64,
     },
-    /// That snapshot is the state now, as if all up to `index` were applied.
+    /// That snapshot is installed, as if all entries up to `index` were applied.
     Installed {
         index: u64,
         revision: i64,
@@ -168,7 +170,7 @@ pub enum Trace {
         index: u64,
         digest: u64,
     },
-    /// What was applied from `first_index` on, in full; only when
+    /// The full entries applied from `first_index` on; only when
     /// [`MemberConfig::tells_entries`](crate::MemberConfig::tells_entries) is set.
     Entries {
         first_index: u64,

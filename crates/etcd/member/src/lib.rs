@@ -1,19 +1,19 @@
 //! One etcd member as a deterministic actor: raft, apply, reads, streams, membership and the API.
 //!
-//! [`Member::turn`] is the whole contract: everything that happens to a member at one instant goes
-//! in as [`Input`]s, everything it does comes out as [`Output`]s. It reads no clock, draws no
-//! ambient chance and touches no file; the same inputs give the same outputs, natively and in wasm.
+//! [`Member::turn`] is the whole contract: all events of one instant go in as [`Input`]s, and all
+//! effects come out as [`Output`]s. It reads no clock, uses no OS randomness and touches no file;
+//! the same inputs give the same outputs, natively and in wasm.
 //!
-//! Inside are three rooms, and each sees of the others what their doors give:
+//! It has three layers, which interact only through their interfaces:
 //!
 //! - `consensus`: raft, the log and its files. Proposals in, committed entries out.
-//! - `state`: what an entry does to keys, leases, users, alarms and members. A function of the log.
+//! - `state`: the state machine of keys, leases, users, alarms and members. A function of the log.
 //! - `services`: KV, Watch, Lease, Auth, Cluster, Maintenance, Lock, Election, HTTP and API v2.
 //!
-//! `member` hands things from door to door, as `etcdserver/server.go` does; `offline` has what etcd's
-//! tools do to files while no member runs. The other modules are plain words that all rooms speak.
+//! `member` connects the layers, as `etcdserver/server.go` does. `offline` implements the tools
+//! that work on a stopped member's files. The other modules hold types that all layers share.
 //!
-//! Left out so far: TLS between members.
+//! Left out: TLS between members.
 
 mod body;
 mod bootstrap;

@@ -1,13 +1,14 @@
-//! Short lists in order: URLs, ids, names of roles, buckets.
+//! Insertion sort for short lists: URLs, ids, role names, buckets.
 //!
-//! Each type that the standard library sorts takes some five kilobytes of the module that every page waits for, and
-//! a member sorts thirty. What clients can make long, such as the answer to a range, is sorted by the library.
+//! The standard library's sort adds about five kilobytes per element type to the wasm module that
+//! every page load waits for, and a member sorts thirty types. Lists that clients can make long,
+//! such as a range response, still use the library's sort.
 
 pub fn sort<T: Ord>(list: &mut [T]) {
     sort_by(list, |one, other| one < other);
 }
 
-/// What is equal stays in its order.
+/// A stable sort.
 pub fn sort_by<T>(list: &mut [T], is_before: impl Fn(&T, &T) -> bool) {
     for end in 1..list.len() {
         let mut at = end;
@@ -23,7 +24,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_list_comes_into_order_and_what_is_equal_stays() {
+    fn sorts_stably() {
         let mut list = ["d", "b", "a", "c", "b"];
         sort(&mut list);
         assert_eq!(list, ["a", "b", "b", "c", "d"]);

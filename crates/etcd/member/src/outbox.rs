@@ -1,7 +1,7 @@
-//! What leaves a member in a turn, in the order in which it happened.
+//! The outputs of a turn, in the order in which they were produced.
 //!
-//! The rooms write into one list, because the order of all of it is part of what "the same run"
-//! means. Services get [`Answers`], which takes no trace and no file of the log.
+//! All layers write to one list, because identical runs must also agree on the order of outputs.
+//! Services get [`Answers`], which cannot emit traces or WAL writes.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,7 @@ use crate::{CallId, limits};
 #[derive(Default)]
 pub(crate) struct Outbox {
     outputs: Vec<Output>,
-    /// Why the member cannot go on.
+    /// The reason for a fatal error.
     fatal: Option<String>,
     /// Ticks since the start.
     ticks: u64,
@@ -34,12 +34,12 @@ impl Outbox {
         self.ticks
     }
 
-    /// Moves everything behind `out`.
+    /// Moves all outputs to the end of `out`.
     pub(crate) fn empty_into(&mut self, out: &mut Vec<Output>) {
         out.append(&mut self.outputs);
     }
 
-    /// The member cannot go on: it ends with this turn.
+    /// Records a fatal error; the member exits at the end of this turn.
     pub(crate) fn fail(&mut self, reason: String) {
         self.fatal = Some(reason);
     }
@@ -52,22 +52,22 @@ impl Outbox {
         self.outputs.push(Output::Trace(trace));
     }
 
-    /// Where the next output will stand.
+    /// The position of the next output.
     pub(crate) fn place(&self) -> usize {
         self.outputs.len()
     }
 
-    /// Tells something before what followed it.
+    /// Inserts a trace event at an earlier position.
     pub(crate) fn trace_at(&mut self, place: usize, trace: Trace) {
         self.outputs.insert(place, Output::Trace(trace));
     }
 
-    /// Disk operations; `op` 0 wants no word that they are done.
+    /// Submits disk operations; `op` 0 requests no completion notification.
     pub(crate) fn disk(&mut self, op: u64, ops: Vec<DiskOp>) {
         self.outputs.push(Output::Disk { op, ops });
     }
 
-    /// The backend's file, which nobody waits for; without one the member cannot go on.
+    /// Writes the backend file without waiting for completion. An error is fatal.
     pub(crate) fn backend(&mut self, written: Result<DiskOp, String>) {
         match written {
             Ok(op) => self.disk(0, vec![op]),
@@ -80,7 +80,7 @@ impl Outbox {
         self.outputs.push(Output::Peer { to, bytes, label });
     }
 
-    /// A message that is not raft's, and that the picture shows as one of this kind.
+    /// Sends a non-raft message, which the diagram shows as `kind`.
     pub(crate) fn tell(&mut self, to: u64, message: &PeerMessage, kind: MessageKind) {
         match message.encode() {
             Ok(bytes) => self.peer(to, bytes, PeerLabel { kind, ..PeerLabel::default() }),
@@ -105,17 +105,17 @@ pub(crate) struct Answers<'a> {
 }
 
 impl Answers<'_> {
-    /// The answer to a call, or the end of a stream; `index` is the entry that it rests on.
+    /// The response to a call, or the end of a stream; `index` is the entry that it acknowledges.
     pub(crate) fn reply(&mut self, call: CallId, result: Result<Bytes, Status>, index: u64) {
         self.out.outputs.push(Output::Reply { call, result, index });
     }
 
-    /// A message of an open stream's answer.
+    /// A response message on an open stream.
     pub(crate) fn message(&mut self, call: CallId, message: Bytes) {
         self.out.outputs.push(Output::Message { call, message });
     }
 
-    /// What is asked of a peer's services, or answered.
+    /// Sends a request or response to a peer's services.
     pub(crate) fn tell(&mut self, to: u64, message: &PeerMessage) {
         self.out.tell(to, message, MessageKind::Other);
     }

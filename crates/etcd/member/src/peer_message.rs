@@ -1,15 +1,15 @@
-//! What members say to each other beside raft: what only the leader can do (etcd's peer handlers
-//! `/leases`, `/leases/internal` and `/members/promote`), which release a member runs (`/version`),
-//! and that one was removed, which rafthttp says by refusing its streams.
+//! Non-raft messages between members: requests that only the leader can serve (etcd's peer handlers
+//! `/leases`, `/leases/internal` and `/members/promote`), a member's version (`/version`), and the
+//! notice that a member was removed, which rafthttp signals by refusing its streams.
 
 use bytes::Bytes;
 use proto::Status;
 use serde::{Deserialize, Serialize};
 
-/// On the wire a zero byte stands before it: no field of a message of raft's has that number.
+/// Encoded with a leading zero byte, which cannot start a raft message: no field has number 0.
 #[derive(Serialize, Deserialize)]
 pub(crate) enum PeerMessage {
-    /// Do this as the leader.
+    /// A request forwarded to the leader.
     Ask {
         number: u64,
         method: String,
@@ -25,7 +25,7 @@ pub(crate) enum PeerMessage {
     Version(String),
 }
 
-/// Whether the bytes are such a message, and not one of raft's.
+/// Whether the bytes are a `PeerMessage` rather than a raft message.
 pub(crate) fn is_one(bytes: &[u8]) -> bool {
     bytes.first() == Some(&0)
 }
@@ -36,7 +36,7 @@ impl PeerMessage {
         bytes.map(Bytes::from).map_err(|error| format!("message does not encode: {error}"))
     }
 
-    /// None for what no member sends.
+    /// Returns `None` for malformed bytes.
     pub(crate) fn decode(bytes: &[u8]) -> Option<PeerMessage> {
         postcard::from_bytes(bytes.strip_prefix(&[0])?).ok()
     }

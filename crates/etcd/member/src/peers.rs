@@ -1,7 +1,7 @@
-//! Who of the other members is there, as their streams tell (`activeSince` in `rafthttp`).
+//! Tracks which peers are active (`activeSince` in `rafthttp`).
 //!
-//! etcd moves a new member's election clock forward once it sees active peers, and what makes a peer active
-//! are rafthttp's streams and their heartbeats. So members send such heartbeats when they start and on idle
+//! etcd advances a new member's election clock once it sees active peers, and rafthttp's stream
+//! heartbeats make a peer active. Members therefore send such heartbeats at startup and on idle
 //! links.
 
 use std::collections::BTreeMap;
@@ -35,7 +35,7 @@ impl Peers {
         });
     }
 
-    /// How many were heard from within rafthttp's read time-out.
+    /// The number of peers heard from within rafthttp's read timeout.
     pub(crate) fn active(&self, now: Micros) -> usize {
         self.heard_us.values().filter(|heard| **heard + limits::PEER_SILENCE_US > now).count()
     }
@@ -44,7 +44,7 @@ impl Peers {
         self.active_since_us.get(&peer).copied()
     }
 
-    /// Whether its connection stands.
+    /// Whether the peer's connection is up.
     pub(crate) fn is_connected(&self, peer: u64) -> bool {
         self.heard_us.contains_key(&peer)
     }

@@ -1,8 +1,8 @@
-//! Membership changes as raft-rs can read them.
+//! Converts membership changes between etcd's encoding and that of raft-rs.
 //!
-//! raft-rs reads every change that is proposed, and knows neither etcd's number for learners nor
-//! changes of URLs. So in memory and between members a change has numbers that raft-rs can read
-//! ([`to_raft`]), and in the WAL it has etcd's ([`from_raft`]).
+//! raft-rs parses every proposed change, numbers the learner type differently and has no type for
+//! URL updates. Changes therefore use raft-rs's type numbers in memory and between members
+//! ([`to_raft`]), and etcd's in the WAL ([`from_raft`]).
 
 use bytes::Bytes;
 use prost::Message as _;
@@ -11,7 +11,7 @@ use raft::eraftpb::{ConfChange, ConfChangeType};
 
 use crate::conf_change::{Change, Kind};
 
-/// etcd's numbers.
+/// etcd's `ConfChangeType` values.
 const ADD_NODE: i32 = 0;
 const REMOVE_NODE: i32 = 1;
 const UPDATE_NODE: i32 = 2;
@@ -19,13 +19,13 @@ const ADD_LEARNER_NODE: i32 = 3;
 
 /// raft-rs's number for a learner.
 const RAFT_ADD_LEARNER_NODE: i32 = 2;
-/// Stands behind a change of URLs, which raft-rs takes for an addition: field 15, one.
+/// Appended to a URL update, which raft-rs sees as an addition: field 15 with value 1.
 const RAFT_UPDATE_MARK: [u8; 2] = [0x78, 0x01];
 
-/// A change as etcd's WAL has it, for raft-rs.
+/// Converts a change from etcd's WAL encoding to that of raft-rs.
 ///
 /// # Errors
-/// When the bytes are no conf change.
+/// The bytes are not a conf change.
 pub(super) fn to_raft(data: &[u8]) -> Result<Bytes, String> {
     let mut change = unmarshal(data)?;
     let is_update = change.r#type == UPDATE_NODE;
@@ -46,11 +46,11 @@ pub(super) fn to_raft(data: &[u8]) -> Result<Bytes, String> {
 /// The reverse of [`to_raft`].
 ///
 /// # Errors
-/// When the bytes are no conf change.
+/// The bytes are not a conf change.
 pub(super) fn from_raft(data: &[u8]) -> Result<Bytes, String> {
     let mut change = unmarshal(data)?;
     change.r#type = match change.r#type {
-        // A context is JSON or empty, so that no other change ends like this.
+        // A context is JSON or empty, so no other change ends with these bytes.
         ADD_NODE if data.ends_with(&RAFT_UPDATE_MARK) => UPDATE_NODE,
         RAFT_ADD_LEARNER_NODE => ADD_LEARNER_NODE,
         other => other,
@@ -62,21 +62,21 @@ fn unmarshal(data: &[u8]) -> Result<raftpb::ConfChange, String> {
     raftpb::ConfChange::decode(data).map_err(|e| format!("failed to unmarshal conf change: {e}"))
 }
 
-/// A change for raft-rs.
+/// Encodes a change for raft-rs.
 pub(super) fn encode(change: &Change) -> Bytes {
     to_raft(&change.marshal()).expect("a change of our own making is one")
 }
 
-/// Reads the data of an entry of raft-rs's.
+/// Decodes the data of a raft-rs entry.
 ///
 /// # Errors
-/// When the bytes are no conf change of etcd's: this member's log is not the cluster's.
+/// The bytes are not an etcd conf change, so this member's log does not match the cluster's.
 pub(super) fn decode(data: &[u8]) -> Result<Change, String> {
     Change::unmarshal(&from_raft(data)?)
 }
 
-/// What raft is to do about it. A change that was refused, or one of URLs alone, is of node 0,
-/// which raft ignores.
+/// The change to apply to raft. A rejected change or a URL update gets node id 0, which raft
+/// ignores.
 pub(super) fn for_raft(change: &Change, accepted: bool) -> ConfChange {
     let mut raft = ConfChange::default();
     if !accepted {
@@ -99,7 +99,7 @@ mod tests {
     use crate::MemberInfo;
 
     #[test]
-    fn raft_can_read_every_kind_and_the_log_gets_it_back() {
+    fn every_kind_round_trips_through_the_raft_encoding() {
         let member = MemberInfo { id: 5, ..MemberInfo::default() };
         let learner = MemberInfo { is_learner: true, ..member.clone() };
         for kind in [
@@ -112,7 +112,7 @@ mod tests {
             let encoded = encode(&change);
             assert_eq!(decode(&encoded).unwrap(), change);
             assert_eq!(from_raft(&encoded).unwrap(), change.marshal());
-            // What raft-rs does when it is proposed.
+            // raft-rs parses the change like this when it is proposed.
             protobuf::Message::parse_from_bytes(&encoded).map(|_: ConfChange| ()).unwrap();
         }
         assert!(decode(b"\x10\x09").is_err());

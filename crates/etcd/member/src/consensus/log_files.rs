@@ -1,8 +1,7 @@
-//! The log's files and those of snapshots, as a start reads them.
+//! Selects and reads the WAL and snapshot files at startup.
 //!
 //! Mirrors `selectWALFiles` of `wal/util.go` and `Snapshotter.LoadNewestAvailable` of
-//! `etcdserver/api/snap`: which files are read, and which are passed over. Left out: locks,
-//! temporary files, and renaming broken snapshots.
+//! `etcdserver/api/snap`. Left out: locks, temporary files, and renaming broken snapshots.
 
 use bytes::Bytes;
 use protobuf::Message as _;
@@ -11,24 +10,24 @@ use raft::eraftpb::Snapshot;
 use crate::data_dir::{DataDir, SNAP_DIR};
 use crate::io::DiskOp;
 
-/// A log as read from one snapshot on.
+/// The log, read starting from a snapshot.
 pub(crate) struct Log {
     pub(crate) found: wal::Recovered,
-    /// Where it starts; none for the beginning of all.
+    /// The snapshot it starts from; `None` if it starts at index 0.
     pub(crate) snapshot: Option<Snapshot>,
 }
 
-/// The log, from the newest snapshot on that is whole and that the log knows as committed.
+/// Reads the log from the newest intact snapshot that the WAL records as committed.
 ///
 /// # Errors
-/// Why it cannot be read; [`fatal_text`] has a start's words for it.
+/// The log is unreadable; [`fatal_text`] gives the startup message for the error.
 pub(crate) fn read_log(dir: &DataDir<'_>) -> Result<Log, wal::Error> {
     for path in dir.snapshots().into_iter().rev() {
         let Some(snapshot) = dir.file(path).and_then(read_snapshot) else { continue };
         let (index, term) = (snapshot.get_metadata().index, snapshot.get_metadata().term);
         let start = proto::walpb::Snapshot { index, term, ..Default::default() };
         match read_from(dir, &start) {
-            // A record beyond the hard state is of a snapshot whose saving was not finished.
+            // A snapshot record beyond the hard state belongs to a save that did not finish.
             Ok(found) if known_and_committed(&found, index, term) => {
                 return Ok(Log { found, snapshot: Some(snapshot) });
             }
@@ -45,7 +44,7 @@ pub(crate) fn read_log(dir: &DataDir<'_>) -> Result<Log, wal::Error> {
     Ok(Log { found, snapshot: None })
 }
 
-/// The last file whose first entry is not beyond the snapshot's, and all that follow it.
+/// Reads the last file whose first index is at or before the snapshot's, and all later files.
 fn read_from(
     dir: &DataDir<'_>,
     start: &proto::walpb::Snapshot,
@@ -59,9 +58,9 @@ fn read_from(
     wal::read_files(&bytes, start)
 }
 
-/// What etcd writes last when it cannot read the log. It looks through all records for snapshots
-/// before it reads the log, so what that finds comes without more words. Releases after 3.4 are not
-/// told apart.
+/// etcd's fatal message for an unreadable log. etcd scans all records for snapshots before it reads
+/// the log, and reports errors from that scan unwrapped. The text is the same for all releases
+/// after 3.4.
 pub(super) fn fatal_text(error: &wal::Error) -> String {
     match error {
         wal::Error::FileNotFound => format!("open wal error: {error}"),
@@ -76,7 +75,7 @@ pub(super) fn fatal_text(error: &wal::Error) -> String {
     }
 }
 
-/// `pbutil.MustUnmarshal` of a message that is cut off.
+/// The panic of `pbutil.MustUnmarshal` on a truncated message.
 pub(super) const UNMARSHAL_FAILED: &str = "unmarshal should never fail (unexpected EOF)";
 
 fn read_snapshot(file: &Bytes) -> Option<Snapshot> {
@@ -89,7 +88,7 @@ fn known_and_committed(found: &wal::Recovered, index: u64, term: u64) -> bool {
     index <= found.hard_state.commit && found.snapshots.iter().any(is_it)
 }
 
-/// The snapshot's file, to be written whole or not at all.
+/// The path of the snapshot file and the operation that writes it atomically.
 pub(crate) fn snapshot_file(snapshot: &Snapshot) -> Result<(String, DiskOp), String> {
     let metadata = snapshot.get_metadata();
     let path = format!("{SNAP_DIR}{}", wal::snap_file_name(metadata.term, metadata.index));

@@ -1,9 +1,10 @@
-//! The raft log in memory, as raft-rs wants to read it.
+//! The in-memory raft log, implementing raft-rs's `Storage`.
 //!
-//! Mirrors `raft.MemoryStorage` of etcd: what raft reads is what was written to the WAL in the same
-//! step. A snapshot takes the place of the entries before it; some of those are kept for slow
-//! followers. A snapshot for a follower that is further behind is taken from the applied state, as
-//! etcd does, and so is made outside: raft asks, is told to ask again, and finds it then.
+//! Mirrors etcd's `raft.MemoryStorage`. Entries are added here in the same step as they are written
+//! to the WAL. A snapshot replaces the entries before it, though some are kept for slow followers.
+//! As in etcd, a follower that is further behind gets a snapshot of the applied state. That is
+//! built outside this module: raft's first request fails as temporarily unavailable and its retry
+//! succeeds.
 
 use std::cell::Cell;
 
@@ -21,13 +22,13 @@ pub(super) struct LogStore {
     entries: Vec<Entry>,
     /// A snapshot to send, of this member's applied state.
     snapshot: Option<Snapshot>,
-    /// Raft asked for a snapshot and got none.
+    /// Raft requested a snapshot and none was available.
     snapshot_wanted: Cell<bool>,
 }
 
 impl LogStore {
-    /// A store as a restart finds it: entries after a snapshot at `offset`. At offset 0 the
-    /// configuration is empty: it is rebuilt by applying the log.
+    /// The store after a restart: the entries that follow a snapshot at `offset`. At offset 0 the
+    /// configuration is empty and is rebuilt by applying the log.
     pub(super) fn recovered(
         hard_state: HardState,
         conf_state: ConfState,
@@ -40,7 +41,7 @@ impl LogStore {
         LogStore { hard_state, conf_state, offset, offset_term, entries, ..LogStore::default() }
     }
 
-    /// Entries replace whatever stood at their first index and after it.
+    /// Appends entries, replacing any existing ones from their first index on.
     pub(super) fn append(&mut self, new: &[Entry]) {
         let Some(first) = new.first() else { return };
         assert!(first.index > self.offset, "entry before the log");
@@ -54,7 +55,7 @@ impl LogStore {
         self.hard_state = hard_state;
     }
 
-    /// As it was written last.
+    /// The most recently written hard state.
     pub(super) fn hard_state(&self) -> &HardState {
         &self.hard_state
     }
@@ -67,7 +68,7 @@ impl LogStore {
         &self.conf_state
     }
 
-    /// A snapshot of the leader's: nothing of the log is left but its place.
+    /// Installs a snapshot from the leader: drops all entries and moves the offset to the snapshot.
     pub(super) fn install(&mut self, snapshot: &Snapshot) {
         let metadata = snapshot.get_metadata();
         self.offset = metadata.index;
@@ -101,12 +102,12 @@ impl LogStore {
         self.snapshot = Some(snapshot);
     }
 
-    /// Nobody needs it any more.
+    /// Drops the offered snapshot once no follower needs it.
     pub(super) fn drop_snapshot(&mut self) {
         self.snapshot = None;
     }
 
-    /// What the entries' data takes, in bytes.
+    /// The total size of the entries' data, in bytes.
     pub(super) fn data_bytes(&self) -> u64 {
         self.entries.iter().map(|entry| entry.data.len() as u64).sum()
     }
@@ -174,8 +175,8 @@ impl Storage for LogStore {
     }
 
     fn snapshot(&self, request_index: u64, to: u64) -> raft::Result<Snapshot> {
-        // Useless when the log no longer goes on where it ends, or to a member that came later: raft
-        // takes no snapshot that does not name it.
+        // The snapshot is unusable if the log no longer continues from its index, or if the
+        // recipient joined later: raft rejects a snapshot whose configuration lacks the recipient.
         let ready = self.snapshot.as_ref().filter(|snapshot| {
             let metadata = snapshot.get_metadata();
             let members = metadata.get_conf_state();
@@ -215,7 +216,7 @@ mod tests {
     }
 
     #[test]
-    fn compaction_keeps_the_place_before_the_first_entry() {
+    fn compaction_keeps_the_term_before_the_first_entry() {
         let mut log = LogStore::default();
         log.append(&[entry(1, 1), entry(2, 1), entry(3, 2), entry(4, 2)]);
         log.compact(3);
@@ -231,7 +232,7 @@ mod tests {
     }
 
     #[test]
-    fn a_snapshot_is_asked_for_and_found_the_next_time() {
+    fn a_requested_snapshot_is_available_on_retry() {
         let mut log = LogStore::default();
         assert!(log.snapshot(0, 1).is_err() && log.takes_snapshot());
         let mut snapshot = Snapshot::default();

@@ -1,4 +1,4 @@
-//! What raft's messages are called in the picture and the event log, and which one can stand for several.
+//! Labels raft messages for the diagram and the event log, and merges messages to the same peer.
 
 use frame::MessageKind;
 use raft::eraftpb::{Message, MessageType};
@@ -6,8 +6,9 @@ use raft::eraftpb::{Message, MessageType};
 use crate::io::PeerLabel;
 use crate::limits;
 
-/// The same with fewer messages: raft answers every input by itself, and whatever came in one instant
-/// leaves in one. etcd does so with acknowledgements (`processMessages` in `etcdserver/raft.go`).
+/// Merges messages where possible. Raft responds to each input separately, but responses to inputs
+/// of the same instant can be sent as one. etcd does this for acknowledgements (`processMessages`
+/// in `etcdserver/raft.go`).
 pub(super) fn merged(messages: Vec<Message>) -> Vec<Message> {
     let mut kept: Vec<Message> = Vec::with_capacity(messages.len());
     for mut message in messages {
@@ -22,7 +23,7 @@ pub(super) fn merged(messages: Vec<Message>) -> Vec<Message> {
     kept
 }
 
-/// Makes one message of two to the same peer, if the earlier one can say what both say.
+/// Merges `later` into `earlier`, both to the same peer, if one message can carry both.
 fn take_in(earlier: &mut Message, later: &mut Message) -> bool {
     if earlier.term != later.term {
         return false;
@@ -37,14 +38,14 @@ fn take_in(earlier: &mut Message, later: &mut Message) -> bool {
             earlier.mut_entries().extend(later.take_entries());
             earlier.commit = earlier.commit.max(later.commit);
         }
-        // Whoever has the later entries has the earlier ones.
+        // Acknowledging later entries implies the earlier ones.
         MessageType::MsgAppendResponse => {
             if earlier.reject || later.reject || earlier.index > later.index {
                 return false;
             }
             *earlier = std::mem::take(later);
         }
-        // A quorum for a read is one for all reads that were asked before it.
+        // A quorum for one read also confirms all earlier reads.
         MessageType::MsgHeartbeat => {
             if later.context.is_empty() && !earlier.context.is_empty() {
                 return false;
@@ -56,7 +57,7 @@ fn take_in(earlier: &mut Message, later: &mut Message) -> bool {
     true
 }
 
-/// What the picture needs to know of a message.
+/// The fields of a message that the diagram shows.
 pub(super) fn label(message: &Message) -> PeerLabel {
     PeerLabel {
         kind: kind(message.get_msg_type()),
@@ -113,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn appends_that_follow_one_another_leave_as_one() {
+    fn consecutive_appends_are_merged() {
         let append = |to, index, commit, entries| {
             message(MessageType::MsgAppend, to, index, commit, entries)
         };
@@ -128,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn the_last_acknowledgement_stands_for_those_before_it() {
+    fn the_last_acknowledgement_replaces_earlier_ones() {
         let reply = |index, reject| {
             let reply = message(MessageType::MsgAppendResponse, 1, index, 3, 0);
             Message { reject, ..reply }
@@ -141,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn a_beat_that_asks_for_a_read_is_not_replaced_by_one_that_does_not() {
+    fn merging_heartbeats_keeps_the_read_context() {
         let beat = |context: &'static [u8]| {
             let beat = message(MessageType::MsgHeartbeat, 2, 0, 3, 0);
             Message { context: context.into(), ..beat }

@@ -1,16 +1,15 @@
-//! The consensus room: proposals in, committed entries out.
+//! The consensus layer: takes proposals and returns committed entries.
 //!
-//! Mirrors `etcdserver/raft.go` (the Ready loop), `wal`, `api/snap` and the library `raft` behind
-//! them, which is raft-rs here. What an entry means is not known here: of a request only whoever
-//! asked and whoever applies it can say. The order inside a Ready is etcd's: snapshot, entries and
-//! hard state are written and synced before the messages that promise them leave.
+//! Mirrors `etcdserver/raft.go` (the Ready loop), `wal` and `api/snap`, on top of raft-rs instead
+//! of etcd's `raft`. Entry contents are opaque here. The order within a Ready is etcd's: snapshot,
+//! entries and hard state are written and synced before the messages that depend on them are sent.
 //!
 //! The member drives it: each [`Consensus::ready`] is followed by [`Consensus::save`] and
-//! [`Consensus::advance`], and all of them by one [`Consensus::write`]; what the disk has finished
-//! comes back through [`Consensus::synced`] and [`Consensus::release`].
+//! [`Consensus::advance`], and all of them by one [`Consensus::write`]. Completed disk operations
+//! come back through [`Consensus::synced`] and [`Consensus::release`].
 //!
-//! Left out: joint configurations, which etcd's server does not use; sizes and pace of a snapshot's
-//! transfer, which travels as one message.
+//! Left out: joint configurations, which etcd's server does not use, and chunking and pacing of a
+//! snapshot transfer, which is a single message here.
 
 mod conf_changes;
 mod log_files;
@@ -52,22 +51,22 @@ pub(crate) struct Consensus {
     node: Node,
     wal: Wal,
     snapshots: Snapshots,
-    /// What of this turn is to be written.
+    /// The writes of the current turn.
     batch: Batch,
-    /// Readies whose bytes are on their way to the disk.
+    /// Batches that are submitted to the disk but not yet synced.
     unsynced: VecDeque<Unsynced>,
     next_op: u64,
-    /// As last told.
+    /// The commit index last traced.
     traced_commit: u64,
-    /// Messages with entries that were sent, by peer, and received.
+    /// Counts of append messages sent (by peer) and received.
     appends_sent: BTreeMap<u64, u64>,
     appends_received: u64,
     planted: Option<PlantedBug>,
 }
 
-/// What a committed entry is.
+/// The contents of a committed entry.
 pub(crate) enum Committed<'a> {
-    /// A new leader's first.
+    /// The empty entry of a new leader.
     Nothing,
     Request(&'a Bytes),
     Change(Change),
@@ -75,7 +74,7 @@ pub(crate) enum Committed<'a> {
 
 impl Consensus {
     /// # Errors
-    /// When the snapshot's configuration is none that etcd makes.
+    /// The snapshot's configuration is not one that etcd can produce.
     pub(crate) fn new(config: &MemberConfig, found: Found) -> Result<Consensus, String> {
         let applied = found.snapshot().0;
         let Found { owner, wal, log, hard_state, snapshots, .. } = found;
@@ -93,7 +92,7 @@ impl Consensus {
         })
     }
 
-    /// How raft stands.
+    /// A read-only view of the raft state.
     pub(crate) fn standing(&self) -> Standing<'_> {
         Standing::new(self)
     }
@@ -102,11 +101,11 @@ impl Consensus {
         self.node.tick();
     }
 
-    /// A peer's message. Of bytes that are none rafthttp would drop the connection, and the peer
-    /// would make a new one. The entries' data stays where it is: nothing is copied.
+    /// Handles a peer's message without copying entry data. Undecodable bytes are ignored; rafthttp
+    /// would drop the connection and the peer would reconnect.
     ///
     /// # Errors
-    /// When the message and this log cannot both be right: etcd panics with this text.
+    /// The message contradicts this log; etcd panics with the same text.
     pub(crate) fn receive(
         &mut self,
         bytes: &Bytes,
@@ -125,11 +124,12 @@ impl Consensus {
         self.snapshot_lost(peer);
     }
 
-    /// All proposals of one instant travel in one message. False: dropped, to be tried again.
+    /// Proposes all requests of one instant in one message. Returns false if raft dropped them and
+    /// they must be retried.
     pub(crate) fn propose(&mut self, requests: impl Iterator<Item = Vec<u8>>) -> bool {
         if self.planted == Some(PlantedBug::RetriedProposal) {
             let requests: Vec<Vec<u8>> = requests.collect();
-            // Some of them, by their size.
+            // The injected bug duplicates only some batches, selected by size.
             let is_retried = requests.iter().map(Vec::len).sum::<usize>().is_multiple_of(16);
             let again = if is_retried { requests.clone() } else { Vec::new() };
             let taken = self.node.propose(requests.into_iter());
@@ -138,12 +138,13 @@ impl Consensus {
         self.node.propose(requests)
     }
 
-    /// Proposes a membership change, an entry of its own. False: dropped, to be tried again.
+    /// Proposes a membership change as a separate entry. Returns false if raft dropped it and it
+    /// must be retried.
     pub(crate) fn propose_change(&mut self, change: &Change) -> bool {
         self.node.propose_conf_change(conf_changes::encode(change))
     }
 
-    /// Asks up to which entry everything is committed now; a Ready will answer with this context.
+    /// Requests the current commit index for a read; a later Ready returns it with this context.
     pub(crate) fn read_index(&mut self, context: u64) {
         self.node.read_index(context);
     }
@@ -152,7 +153,7 @@ impl Consensus {
         self.node.transfer_leader(to);
     }
 
-    /// A committed change takes effect, or was refused and changes nothing.
+    /// Applies a committed change to raft; a rejected change has no effect.
     pub(crate) fn apply_change(&mut self, change: &Change, accepted: bool) -> Result<(), String> {
         let is_removal = change.kind == Kind::Remove;
         let is_kept = is_removal && self.planted == Some(PlantedBug::RemovedStillCounts);
@@ -164,7 +165,7 @@ impl Consensus {
         self.node.applied_to(index);
     }
 
-    /// A leader that is no longer a member goes on telling the others what is committed.
+    /// A leader that removed itself keeps sending the commit index to the remaining members.
     pub(crate) fn say_farewell(&mut self, out: &mut Outbox) {
         let farewells = self.node.farewells();
         self.send(farewells, out);
@@ -190,10 +191,10 @@ impl Consensus {
     }
 }
 
-/// What an entry is, once it is committed.
+/// Classifies a committed entry.
 ///
 /// # Errors
-/// When it is a change that cannot be read: this member's log is not the cluster's.
+/// The entry is an undecodable conf change, so this member's log does not match the cluster's.
 pub(crate) fn committed(entry: &Entry) -> Result<Committed<'_>, String> {
     if is_conf_change(entry) {
         return conf_changes::decode(&entry.data).map(Committed::Change);

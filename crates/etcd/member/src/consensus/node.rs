@@ -1,8 +1,8 @@
-//! raft-rs, held the way etcd holds its raft.
+//! A wrapper around raft-rs, configured as etcd configures its raft.
 //!
-//! Two things keep it deterministic: after every tick, step and campaign the election timeout that
-//! raft-rs drew from ambient chance is overwritten with a pure function of (seed, member, term,
-//! role), before anything reads it; and outgoing messages are sorted by destination, because
+//! Two measures keep it deterministic. After every tick, step and campaign, the election timeout
+//! that raft-rs took from OS randomness is overwritten, before anything reads it, with a pure
+//! function of (seed, member, term, role). Outgoing messages are sorted by destination, because
 //! raft-rs iterates hash maps whose order differs between 32 and 64 bits.
 
 use bytes::Bytes;
@@ -25,32 +25,32 @@ pub(super) struct Node {
     seed: u64,
     election_ticks: u64,
     spread_ticks: u64,
-    /// The timeout of this term and role: drawn once, set again after every call.
+    /// The timeout for this term and role: generated once, restored after every call.
     steered: (u64, StateRole, usize),
-    /// Peers and what of the log each has, from when this leader removed itself.
+    /// The peers and their match indexes at the time this leader removed itself.
     farewell: Vec<(u64, u64)>,
 }
 
-/// What raft wants written, sent and applied.
+/// The data that raft needs written, sent and applied.
 pub(crate) struct Ready {
     pub(super) number: u64,
     pub(super) entries: Vec<Entry>,
     pub(super) hard_state: Option<HardState>,
     pub(super) must_sync: bool,
-    /// The term or the vote is another than what was written before.
+    /// The term or the vote differs from the last written hard state.
     pub(super) new_term: bool,
-    /// A leader's messages: they promise nothing of this Ready (Raft thesis 10.2.1).
+    /// A leader's messages, which need not wait for this Ready to be durable (Raft thesis 10.2.1).
     pub(super) messages: Vec<Message>,
     /// Messages that may leave only when entries and hard state are durable.
     pub(super) promises: Vec<Message>,
-    /// A snapshot of the leader's, to be durable before anything that follows it.
+    /// A snapshot from the leader; it must be durable before anything that follows it.
     pub(super) snapshot: Option<Snapshot>,
     pub(super) committed: Vec<Entry>,
     pub(super) read_states: Vec<ReadState>,
 }
 
 impl Node {
-    /// A node over a recovered log, whose state has `applied`.
+    /// Creates a node over a recovered log, with the state machine at index `applied`.
     pub(super) fn new(
         id: u64,
         flags: &MemberConfig,
@@ -92,7 +92,8 @@ impl Node {
         Ok(node)
     }
 
-    /// Overwrites the ambient draw. The timeout is constant within a term and role.
+    /// Overwrites raft-rs's random election timeout with one that is constant within a term and
+    /// role.
     fn steer(&mut self) {
         let raft = &mut self.raw.raft;
         if (self.steered.0, self.steered.1) != (raft.term, raft.state) {
@@ -115,7 +116,8 @@ impl Node {
         }
     }
 
-    /// A sole voter wins as soon as it stands, for which raft-rs wants its log to be durable.
+    /// A sole voter wins as soon as it campaigns, and raft-rs requires its log to be durable by
+    /// then.
     fn may_stand(&self) -> bool {
         let raft = &self.raw.raft;
         let is_alone = raft.prs().conf().voters().ids().iter().all(|id| id == raft.id);
@@ -123,11 +125,11 @@ impl Node {
         is_durable || !is_alone || self.is_leader()
     }
 
-    /// A peer's message. What no member would send is ignored, and so is what raft says is not meant
-    /// for its state.
+    /// Handles a peer's message. Invalid messages, and those that raft rejects in its current
+    /// state, are ignored.
     ///
     /// # Errors
-    /// When the message and this log cannot both be right: etcd panics with this text.
+    /// The message contradicts this log; etcd panics with the same text.
     pub(super) fn step(
         &mut self,
         message: Message,
@@ -148,7 +150,8 @@ impl Node {
         Ok(())
     }
 
-    /// All proposals of one instant travel in one message. False: dropped, to be tried again.
+    /// Proposes all requests of one instant in one message. Returns false if raft dropped them and
+    /// they must be retried.
     pub(super) fn propose(&mut self, requests: impl Iterator<Item = Vec<u8>>) -> bool {
         let mut message = Message::default();
         message.set_msg_type(MessageType::MsgPropose);
@@ -161,7 +164,8 @@ impl Node {
         taken
     }
 
-    /// Proposes a membership change, an entry of its own. False: dropped, to be tried again.
+    /// Proposes a membership change as a separate entry. Returns false if raft dropped it and it
+    /// must be retried.
     pub(super) fn propose_conf_change(&mut self, data: Bytes) -> bool {
         let mut message = Message::default();
         message.set_msg_type(MessageType::MsgPropose);
@@ -183,7 +187,7 @@ impl Node {
         self.steer();
     }
 
-    /// A snapshot to this peer got lost, or was taken.
+    /// Reports that a snapshot transfer to this peer failed or finished.
     pub(super) fn report_snapshot(&mut self, peer: u64, failed: bool) {
         let status = if failed { SnapshotStatus::Failure } else { SnapshotStatus::Finish };
         self.raw.report_snapshot(peer, status);
@@ -215,9 +219,9 @@ impl Node {
         state.mut_voters().sort_unstable();
         state.mut_learners().sort_unstable();
         self.raw.mut_store().set_conf_state(state);
-        // raft-rs 0.7 panics at the next acknowledgement when a leader has removed itself: it looks
-        // for its own progress. etcd's leader leads on until the process ends; this one steps down, and
-        // goes on telling the others what is committed.
+        // After a leader has removed itself, raft-rs 0.7 panics at the next acknowledgement because
+        // it looks up its own progress. etcd's leader stays leader until the process exits; this
+        // one steps down and keeps sending the commit index to the others.
         let raft = &mut self.raw.raft;
         if raft.state == StateRole::Leader && raft.prs().get(raft.id).is_none() {
             self.farewell =
@@ -229,8 +233,8 @@ impl Node {
         Ok(())
     }
 
-    /// Heartbeats of a leader that is no longer a member: without them its last word could get lost, and
-    /// those who have the entry that removed it would wait for a vote of it.
+    /// Heartbeats from a leader that removed itself. Without them its last commit index could be
+    /// lost, and members that have the removal entry uncommitted would still wait for its vote.
     pub(super) fn farewells(&self) -> Vec<Message> {
         let raft = &self.raw.raft;
         let heartbeat = |(to, matched): &(u64, u64)| {
@@ -240,12 +244,12 @@ impl Node {
             message.commit = raft.raft_log.committed.min(*matched);
             message
         };
-        // Whoever has gone on to another term needs no heartbeat of this one.
+        // The heartbeats are unnecessary once another leader is known.
         let heard = raft.leader_id != INVALID_ID;
         if heard { Vec::new() } else { self.farewell.iter().map(heartbeat).collect() }
     }
 
-    /// What raft has ready next, already accepted by it as "will be persisted in order".
+    /// The next Ready. Raft already assumes that it will be persisted in order.
     pub(super) fn ready(&mut self) -> Option<Ready> {
         if !self.raw.has_ready() {
             return None;
@@ -332,7 +336,7 @@ impl Node {
         self.raw.raft.randomized_election_timeout() as u32
     }
 
-    /// Who granted and who refused in the election that is on, sorted.
+    /// The members that granted and that refused their vote in the current election, sorted.
     pub(super) fn votes(&self) -> (Vec<u64>, Vec<u64>) {
         let votes = self.raw.raft.prs().votes();
         let pick = |granted: bool| {
@@ -367,7 +371,7 @@ impl Node {
     }
 }
 
-/// The drawn election timeout: a pure function of (seed, member, term, role).
+/// The randomised election timeout: a pure function of (seed, member, term, role).
 fn election_timeout_ticks(
     seed: u64,
     id: u64,

@@ -1,10 +1,9 @@
-//! The Ready loop (`etcdserver/raft.go`): what raft wants written, sent and applied, in etcd's order.
+//! The Ready loop (`etcdserver/raft.go`): writes, sends and applies raft's output in etcd's order.
 //!
-//! Snapshot, entries and hard state go to the disk first; the messages that promise them leave when
-//! the disk has answered. A leader's appends promise nothing of their Ready and leave at once; but a
-//! sole voter leads before its vote is durable, and what it says then would put a term into the world
-//! that it may forget and begin again with other entries: it waits for the disk too (etcd 3.4 and 3.5
-//! do not).
+//! Snapshot, entries and hard state are written first; messages that depend on them are sent after
+//! the sync. A leader's appends do not depend on their Ready and are sent at once. The exception is
+//! a sole voter, which leads before its vote is durable: after a crash it could forget the term and
+//! reuse it for different entries, so it waits for the disk too (etcd 3.4 and 3.5 do not).
 
 use raft::ReadState;
 use raft::eraftpb::{Entry, Message, MessageType};
@@ -17,31 +16,31 @@ use crate::PlantedBug;
 use crate::io::{DiskOp, Trace};
 use crate::outbox::Outbox;
 
-/// What one turn's Readies want written. All of it makes one disk operation.
+/// The writes of all Readies of one turn, submitted as one disk operation.
 #[derive(Default)]
 pub(super) struct Batch {
     /// The number of the last Ready; 0 for none.
     number: u64,
-    /// Records of the log.
+    /// WAL records.
     pub(super) bytes: Vec<u8>,
     /// Files that go with them.
     pub(super) files: Vec<DiskOp>,
     pub(super) must_sync: bool,
     /// Messages that may leave only when all this is durable.
     promises: Vec<Message>,
-    /// A snapshot that is to be taken in then.
+    /// A snapshot to install once the batch is durable.
     snapshot: Option<Received>,
-    /// It begins a term.
+    /// The batch begins a new term.
     new_term: bool,
 }
 
-/// A batch that is on its way to the disk.
+/// A batch that is submitted to the disk but not yet synced.
 pub(crate) struct Unsynced {
     /// The disk operation that completes it.
     op: u64,
     number: u64,
     promises: Vec<Message>,
-    /// It is to be taken in now that it is durable.
+    /// A snapshot to install once the batch is durable.
     pub(crate) snapshot: Option<Received>,
     /// A snapshot was saved with it.
     saved_snapshot: bool,
@@ -49,17 +48,17 @@ pub(crate) struct Unsynced {
 }
 
 impl Consensus {
-    /// What raft has ready next.
+    /// The next Ready, if any.
     pub(crate) fn ready(&mut self) -> Option<Ready> {
         self.node.ready()
     }
 
-    /// Takes a Ready down and sends what may leave at once. Gives what is committed, and how far
-    /// reads have to wait.
+    /// Adds a Ready to the batch and sends the messages that need no sync. Returns the committed
+    /// entries and the read states.
     pub(crate) fn save(&mut self, ready: Ready, out: &mut Outbox) -> (Vec<Entry>, Vec<ReadState>) {
         self.batch.number = ready.number;
-        // Who votes must not be forgotten: a member that lost the word that another's removal is
-        // committed would wait for the vote of one that is gone. etcd does not sync here.
+        // Sync the commit index of a membership change: a member that forgot that a removal is
+        // committed would wait for the removed member's vote. etcd does not sync here.
         let changes_members = ready.committed.iter().any(is_conf_change);
         self.batch.must_sync |= ready.must_sync || (changes_members && ready.hard_state.is_some());
         if let Some(snapshot) = ready.snapshot {
@@ -91,8 +90,8 @@ impl Consensus {
         (ready.committed, ready.read_states)
     }
 
-    /// What is committed of the last Ready is applied. When nothing here needs the disk, what it
-    /// promises is durable already.
+    /// Called after the last Ready's committed entries are applied. If no sync is needed or
+    /// pending, its dependent messages are sent at once.
     pub(crate) fn advance(&mut self, out: &mut Outbox) {
         if self.batch.must_sync || !self.unsynced.is_empty() {
             return;
@@ -102,8 +101,8 @@ impl Consensus {
         self.send(promises, out);
     }
 
-    /// Writes what this turn's Readies wanted. Gives an operation that a planted bug takes for
-    /// done.
+    /// Submits this turn's batch. Returns an operation that an injected bug treats as already
+    /// complete.
     pub(crate) fn write(&mut self, out: &mut Outbox) -> Option<u64> {
         let Batch { number, bytes, mut files, must_sync, promises, snapshot, new_term } =
             std::mem::take(&mut self.batch);
@@ -124,7 +123,7 @@ impl Consensus {
                 new_term,
             });
         } else if let Some(last) = self.unsynced.back_mut() {
-            // It rides on the operation before it, which the disk finishes first.
+            // Attach it to the previous operation, which the disk finishes first.
             last.number = last.number.max(number);
             last.promises.extend(promises);
         }
@@ -135,8 +134,8 @@ impl Consensus {
         (op > 0 && self.planted == Some(PlantedBug::AckBeforeSync)).then_some(op)
     }
 
-    /// The disk has finished this operation, and what comes before it: the oldest batch that is
-    /// durable now and was not before.
+    /// The disk has finished this operation and all earlier ones. Returns the oldest batch that has
+    /// become durable.
     pub(crate) fn synced(&mut self, op: u64) -> Option<Unsynced> {
         if self.unsynced.front().is_none_or(|front| front.op > op) {
             return None;
@@ -146,8 +145,8 @@ impl Consensus {
         Some(done)
     }
 
-    /// A batch is durable, and its snapshot taken in: what it promises may leave, and what it makes
-    /// needless may go.
+    /// Called when a batch is durable and its snapshot installed: purges obsolete files and sends
+    /// the dependent messages.
     pub(crate) fn release(&mut self, done: Unsynced, out: &mut Outbox) {
         if done.saved_snapshot {
             self.purge(out);
@@ -155,7 +154,8 @@ impl Consensus {
         self.send(done.promises, out);
     }
 
-    /// Everything but votes that a planted bug gives too early.
+    /// Sends the votes that an injected bug releases before the sync, and returns the other
+    /// messages.
     fn not_sent_early(&mut self, promises: Vec<Message>, out: &mut Outbox) -> Vec<Message> {
         if self.planted != Some(PlantedBug::VoteBeforeSync) {
             return promises;

@@ -1,9 +1,9 @@
-//! How a member's log comes back from what its disk holds, or begins on an empty one.
+//! Recovers a member's log from disk, or creates it in an empty data directory.
 //!
-//! Mirrors `bootstrap.go` and `restartNode`/`restartAsStandaloneNode` of `etcdserver/raft.go`: a new
-//! member writes one conf change entry per member, in order of id, at term 1 (M2), so that every
-//! member computes the same log; one that joins begins with an empty log; a restarted one trusts its
-//! newest snapshot and its log and nothing else.
+//! Mirrors `bootstrap.go` and `restartNode`/`restartAsStandaloneNode` of `etcdserver/raft.go`. A
+//! member of a new cluster writes one conf change entry per member, in order of id, at term 1, so
+//! that every member computes the same log. A joining member begins with an empty log. A restarted
+//! member uses only its newest snapshot and its log.
 
 use prost::Message as _;
 use raft::eraftpb::{ConfState, Entry, EntryType, HardState, Snapshot};
@@ -21,22 +21,22 @@ use crate::io::{DiskOp, Trace};
 use crate::limits::NUMBER_MAX;
 use crate::{MemberConfig, MemberInfo, PlantedBug};
 
-/// A member's identity and its log as its start found or made them.
+/// A member's identity and log, as recovered or created at startup.
 pub(crate) struct Found {
     pub(crate) owner: Owner,
     pub(super) wal: Wal,
     pub(super) log: LogStore,
     pub(super) hard_state: HardState,
-    /// Where the log goes on from.
+    /// The snapshot that the log continues from.
     snapshot: Option<Snapshot>,
     /// Paths of the snapshot files, the oldest first.
     pub(super) snapshots: Vec<String>,
-    /// What the start itself writes.
+    /// The writes needed at startup.
     pub(crate) disk_ops: Vec<DiskOp>,
 }
 
 impl Found {
-    /// Starts from what the data directory holds.
+    /// Reads the data directory, or bootstraps an empty one.
     ///
     /// # Errors
     /// The text of etcd's fatal log line.
@@ -53,20 +53,20 @@ impl Found {
         Ok(begin(config, owner, &first_entries(&initial)))
     }
 
-    /// The index of the snapshot that the log goes on from, and what that says beside the backend;
-    /// 0 and nothing for the beginning of all.
+    /// The index and data (the state outside the backend) of the snapshot that the log continues
+    /// from; 0 and empty if there is none.
     pub(crate) fn snapshot(&self) -> (u64, &[u8]) {
         self.snapshot
             .as_ref()
             .map_or((0, &[]), |snapshot| (snapshot.get_metadata().index, &snapshot.data))
     }
 
-    /// Up to here an earlier process knew that entries are committed.
+    /// The commit index that the previous process recorded.
     pub(crate) fn commit(&self) -> u64 {
         self.hard_state.commit
     }
 
-    /// What checkers are told of it.
+    /// The startup trace event for the checkers.
     pub(crate) fn started(&self) -> Trace {
         Trace::Started {
             cluster_id: self.owner.cluster_id,
@@ -79,7 +79,7 @@ impl Found {
     }
 }
 
-/// What the log of each member of a new cluster begins with.
+/// The bootstrap entries of every member of a new cluster.
 fn first_entries(initial: &Initial) -> Vec<Entry> {
     let entry = |(index, member): (u64, &MemberInfo)| Entry {
         entry_type: EntryType::EntryConfChange,
@@ -121,8 +121,8 @@ fn restart(config: &MemberConfig, dir: &DataDir<'_>) -> Result<Found, String> {
     if let Some(number) = terms.chain(numbers).find(|number| *number > NUMBER_MAX) {
         return Err(format!("no term or index is as large as {number}: the log is corrupt"));
     }
-    // A log that does not say whose it is, such as one of which only a torn first record was left:
-    // raft's own panic, in etcd too.
+    // A log without a member id, for example one with only a torn first record. etcd fails with the
+    // same raft panic.
     if owner.member_id == 0 {
         return Err("cannot use none as id".into());
     }
@@ -151,8 +151,8 @@ fn restart(config: &MemberConfig, dir: &DataDir<'_>) -> Result<Found, String> {
     Ok(Found { owner, wal, log, hard_state, snapshot, snapshots, disk_ops })
 }
 
-/// `--force-new-cluster`: drops what is not committed, and gives the entries that remove everybody
-/// else, committed by this member's word alone (`restartAsStandaloneNode`).
+/// `--force-new-cluster`: drops uncommitted entries and returns entries that remove all other
+/// members, marked committed without a quorum (`restartAsStandaloneNode`).
 fn stand_alone(
     own: u64,
     conf_state: &ConfState,
@@ -171,12 +171,12 @@ fn stand_alone(
         }
     }
     ids.sort_unstable();
-    // Raft must never be without a voter: itself first.
+    // Raft must always have a voter, so add this member first.
     let mut changes: Vec<Change> = Vec::new();
     if !ids.contains(&own) {
         let member = MemberInfo {
             id: own,
-            // etcd's own stand-in: what its peers would call it is no longer known.
+            // etcd's placeholder: the member's real peer URL is no longer known.
             peer_urls: vec!["http://localhost:2380".into()],
             ..MemberInfo::default()
         };
@@ -213,12 +213,11 @@ fn raft_entry(logged: &wal::LoggedEntry) -> Result<Entry, String> {
     Ok(Entry { entry_type, term: entry.term, index: entry.index, data, ..Entry::default() })
 }
 
-/// The log and the snapshot of a member whose cluster begins with these members and a backend from
-/// elsewhere; `agreed` is what the snapshot says of them. They are committed, and the snapshot has
-/// them.
+/// The log and snapshot files of a restored member. The entries that add the initial members are
+/// committed and covered by the snapshot, whose data is `agreed`.
 ///
 /// # Errors
-/// When the snapshot does not encode.
+/// The snapshot cannot be encoded.
 pub(crate) fn restored(
     initial: &Initial,
     agreed: Vec<u8>,

@@ -1,4 +1,4 @@
-//! What raft's part of a member shows of itself: to the checkers, and in the member's status.
+//! Reports the raft state to the checkers and in the member's status.
 
 use bytes::Bytes;
 use raft::eraftpb::Entry;
@@ -8,7 +8,7 @@ use crate::io::LogDigest;
 use crate::{MemberStatus, StatusCell};
 
 impl Consensus {
-    /// The status as far as raft knows it; `label` has a few words for a request.
+    /// The raft fields of the status; `label` returns a short label for a request.
     pub(crate) fn status(&self, label: impl Fn(&Bytes) -> String) -> MemberStatus {
         let node = &self.node;
         let (votes_granted, votes_refused) = node.votes();
@@ -42,7 +42,7 @@ fn change_label(data: &Bytes) -> String {
     conf_changes::decode(data).map_or("conf change".into(), |change| change.label())
 }
 
-/// What checkers compare of an entry.
+/// The digest by which checkers compare entries.
 pub(super) fn digest(entry: &Entry) -> LogDigest {
     let kind = entry.get_entry_type() as u64;
     LogDigest { term: entry.term, digest: xxhash_rust::xxh3::xxh3_64_with_seed(&entry.data, kind) }

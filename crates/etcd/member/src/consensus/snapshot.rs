@@ -1,10 +1,9 @@
-//! Snapshots as raft sees them: when one is taken, which files and records it makes, who waits for
-//! one, and what comes from the leader (`snapshot_merge.go`, `applySnapshot` and `triggerSnapshot`
-//! in `etcdserver/server.go`; X3).
+//! Raft snapshots: when they are taken, their files and WAL records, and sending and receiving them
+//! (`snapshot_merge.go`, and `applySnapshot` and `triggerSnapshot` in `etcdserver/server.go`).
 //!
-//! Which way a joining or lagging member is brought up to date is raft's choice, as in etcd: by
-//! entries while the leader has them, else by a snapshot of everything. That has two parts, which
-//! are only bytes here: what the members agreed on, and the backend's file.
+//! As in etcd, raft decides how a joining or lagging member catches up: with entries while the
+//! leader has them, otherwise with a full snapshot. A snapshot has two parts, both opaque here: the
+//! replicated state outside the backend, and the backend file.
 
 use std::collections::BTreeMap;
 
@@ -20,7 +19,7 @@ use crate::io::DiskOp;
 use crate::outbox::Outbox;
 use crate::{MemberConfig, Micros, PlantedBug, limits};
 
-/// Where this member's own snapshots stand.
+/// The state of this member's own snapshots.
 pub(super) struct Snapshots {
     /// Index of the newest on the disk; 0 for none.
     taken: u64,
@@ -28,11 +27,11 @@ pub(super) struct Snapshots {
     paths: Vec<String>,
     /// Since when each follower has been waiting for one.
     waiting_since_us: BTreeMap<u64, Micros>,
-    /// Entries applied between two of them.
+    /// Entries applied between two snapshots.
     every_entries: u64,
-    /// Entries kept behind one for slow followers.
+    /// Entries kept before a snapshot for slow followers.
     catchup_entries: u64,
-    /// The log's record of one says who votes; since 3.5.
+    /// Whether the WAL's snapshot record includes the configuration (since 3.5).
     with_conf_state: bool,
 }
 
@@ -49,32 +48,32 @@ impl Snapshots {
     }
 }
 
-/// What a raft message carries as its snapshot's data.
+/// The snapshot data in a raft message.
 #[derive(Serialize, Deserialize)]
 struct Carried {
-    /// What the snapshot's file holds.
+    /// The data of the `.snap` file.
     agreed: Bytes,
     /// The backend's file.
     db: Bytes,
 }
 
-/// A snapshot of the leader's.
+/// A snapshot received from the leader.
 pub(crate) struct Received {
     pub(crate) index: u64,
-    /// What the members agreed on beside the backend.
+    /// The replicated state outside the backend.
     pub(crate) agreed: Bytes,
     /// The backend's file.
     pub(crate) db: Bytes,
 }
 
 impl Consensus {
-    /// Whether enough was applied for another snapshot (X3).
+    /// Whether enough entries were applied since the last snapshot to take another.
     pub(crate) fn is_snapshot_due(&self, applied: u64) -> bool {
         applied > self.snapshots.taken + self.snapshots.every_entries
     }
 
-    /// Saves a snapshot of what is applied here, behind the operation that saves the backend. Fewer
-    /// entries stay in memory.
+    /// Saves a snapshot of the applied state after the operation that saves the backend, and
+    /// compacts the in-memory log.
     pub(crate) fn save_snapshot(
         &mut self,
         applied: u64,
@@ -91,7 +90,7 @@ impl Consensus {
         Ok(())
     }
 
-    /// A snapshot of what is applied here, and its place.
+    /// Builds a snapshot with the metadata of the applied index.
     fn snapshot_at(&self, applied: u64, data: Bytes) -> Result<Snapshot, String> {
         let log = self.node.log();
         let mut snapshot = Snapshot { data, ..Snapshot::default() };
@@ -106,7 +105,7 @@ impl Consensus {
         Ok(snapshot)
     }
 
-    /// The snapshot's file; its record goes into the log's bytes.
+    /// Adds the snapshot's WAL record to the batch and returns the operation that writes its file.
     fn record_snapshot(&mut self, snapshot: &Snapshot, out: &mut Outbox) -> Result<DiskOp, String> {
         let (path, op) = snapshot_file(snapshot)?;
         let with_conf_state = self.snapshots.with_conf_state;
@@ -119,7 +118,7 @@ impl Consensus {
         Ok(op)
     }
 
-    /// What no start would read any more, once the newest snapshot is durable.
+    /// Removes files that a restart no longer needs, once the newest snapshot is durable.
     pub(super) fn purge(&mut self, out: &mut Outbox) {
         let paths = &mut self.snapshots.paths;
         let old = paths.len().saturating_sub(limits::SNAP_FILES_MAX);
@@ -130,8 +129,8 @@ impl Consensus {
         }
     }
 
-    /// A snapshot of the leader's came: its database waits under a name of its own until the rest is
-    /// durable.
+    /// Saves a snapshot from the leader. Its database is kept under a temporary name until the rest
+    /// is durable.
     pub(super) fn receive_snapshot(
         &mut self,
         received: &Snapshot,
@@ -148,18 +147,18 @@ impl Consensus {
         Ok(Received { index, agreed, db })
     }
 
-    /// A snapshot of the leader's is the state now: its database becomes the backend.
+    /// The leader's snapshot is installed: rename its database to become the backend.
     pub(crate) fn installed(&mut self, index: u64, out: &mut Outbox) {
         out.disk(0, vec![DiskOp::Rename { from: received_path(index), to: DB.into() }]);
         self.node.applied_to(index);
     }
 
-    /// Whether a follower needs a snapshot that there is not yet.
+    /// Whether a follower needs a snapshot that has not been built yet.
     pub(crate) fn wants_snapshot(&self) -> bool {
         self.node.log().takes_snapshot()
     }
 
-    /// A snapshot to send, of what is applied here.
+    /// Gives raft a snapshot of the applied state to send.
     pub(crate) fn offer_snapshot(
         &mut self,
         applied: u64,
@@ -173,7 +172,7 @@ impl Consensus {
         Ok(())
     }
 
-    /// Looks whether snapshots were taken that were sent, with every tick.
+    /// Checks the snapshot transfers in progress for timeouts; called on every tick.
     pub(crate) fn look_after_snapshots(&mut self, now: Micros) {
         let waiting = self.node.awaiting_snapshot();
         if waiting.is_empty() && !self.snapshots.waiting_since_us.is_empty() {
@@ -196,7 +195,7 @@ impl Consensus {
     }
 }
 
-/// Where the database of a leader's snapshot waits.
+/// The temporary path of the database of a received snapshot.
 fn received_path(index: u64) -> String {
     format!("{SNAP_DIR}{}", wal::snap_db_file_name(index))
 }

@@ -1,8 +1,8 @@
-//! Messages and snapshots that raft-rs can be given: it panics on some that no member sends.
+//! Validates messages and snapshots before they reach raft-rs, which panics on some invalid ones.
 //!
-//! etcd's raft panics on most of these as well; what it takes a peer's bytes for is rafthttp's
-//! business, which drops a connection that says something else. So what cannot be meant is ignored,
-//! and only a message that contradicts this member's log ends the member, with etcd's text.
+//! etcd's raft panics on most of these as well, and relies on rafthttp to drop a connection with
+//! malformed data. Here invalid messages are ignored. Only a message that contradicts this member's
+//! log stops the member, with etcd's text.
 
 use std::collections::BTreeSet;
 
@@ -13,8 +13,8 @@ use raft::{RaftLog, Storage};
 use super::conf_changes;
 use crate::limits::NUMBER_MAX;
 
-/// Whether a member could have sent this to one with this log; `is_request` says whether an entry's
-/// data can be applied.
+/// Whether a correct peer could have sent this message to a member with this log. `is_request`
+/// checks that an entry's data can be applied.
 pub(super) fn is_sound<T: Storage>(
     message: &Message,
     log: &RaftLog<T>,
@@ -28,18 +28,19 @@ pub(super) fn is_sound<T: Storage>(
         return false;
     }
     match message.get_msg_type() {
-        // Their terms are for the receiver to fill in.
+        // The receiver fills in the term of these messages.
         MessageType::MsgPropose => {
             message.term == 0
                 && !message.entries.is_empty()
                 && message.entries.iter().all(|entry| can_be_proposed(entry, &is_request))
         }
         MessageType::MsgReadIndex => message.term == 0 && message.entries.len() == 1,
-        // Only said by a leader to itself.
+        // A leader sends this only to itself.
         MessageType::MsgTransferLeader => false,
         _ if message.term == 0 => false,
         MessageType::MsgAppend => {
-            // A leader has what is committed: beyond that its terms are not lower.
+            // A leader has all committed entries, so its terms after the commit index cannot be
+            // lower.
             let follows = message.index < log.committed
                 || log.term(log.committed).is_ok_and(|term| message.log_term >= term);
             let mut entries = (message.index + 1..).zip(&message.entries);
@@ -56,7 +57,7 @@ pub(super) fn is_sound<T: Storage>(
     }
 }
 
-/// What could not be read when it is applied must not get into the log.
+/// An entry that could not be decoded at apply time must not enter the log.
 fn can_be_proposed(entry: &Entry, is_request: impl Fn(&Bytes) -> bool) -> bool {
     match entry.get_entry_type() {
         EntryType::EntryNormal => is_request(&entry.data),
@@ -65,7 +66,7 @@ fn can_be_proposed(entry: &Entry, is_request: impl Fn(&Bytes) -> bool) -> bool {
     }
 }
 
-/// What a message of the present leader may not say about this log.
+/// Checks that a message from the current leader is consistent with this log.
 ///
 /// # Errors
 /// etcd's text: the log here was lost or corrupted, or the leader's was.
@@ -79,8 +80,8 @@ pub(super) fn check(message: &Message, last_index: u64) -> Result<(), String> {
     Ok(())
 }
 
-/// Why a configuration is none that etcd makes: no voters, somebody twice, or a joint one. That of an
-/// empty log is empty.
+/// Returns an error for a configuration that etcd cannot produce: no voters, a duplicate id, or a
+/// joint one. The empty configuration of an empty log is valid.
 pub(super) fn wrong_conf_state(state: &ConfState) -> Option<String> {
     if *state == ConfState::default() {
         return None;

@@ -1,4 +1,4 @@
-//! How raft stands, for those who may look and not touch.
+//! A read-only view of the raft state.
 
 use std::collections::BTreeMap;
 
@@ -21,7 +21,7 @@ impl<'a> Standing<'a> {
         self.consensus.node.term()
     }
 
-    /// The leader that it knows.
+    /// The leader known to this member.
     pub(crate) fn leader(self) -> Option<u64> {
         self.consensus.node.leader()
     }
@@ -53,12 +53,12 @@ impl<'a> Standing<'a> {
         (log.term_of(index).unwrap_or(self.term()), conf_state_record(log.conf_state()))
     }
 
-    /// What the data of the entries takes that are in memory, in bytes.
+    /// The total data size of the entries in memory, in bytes.
     pub(crate) fn log_bytes(self) -> u64 {
         self.consensus.node.log().data_bytes()
     }
 
-    /// Messages with entries that were sent, by peer.
+    /// The number of append messages sent, by peer.
     pub(crate) fn appends_sent(self) -> &'a BTreeMap<u64, u64> {
         &self.consensus.appends_sent
     }

@@ -1,8 +1,8 @@
-//! The open end of a member's write-ahead log (`wal/wal.go`): records into the last file, a new file
-//! once that is large enough, and old files given up.
+//! Writes a member's write-ahead log (`wal/wal.go`): appends records to the last file, cuts a new
+//! file when that is full, and purges old files.
 //!
-//! What the records are is for the crate `wal`. Left out: preallocation, locks, and the temporary
-//! names under which etcd makes a new file: here a file is made whole or not at all.
+//! The record format is in the crate `wal`. Left out: preallocation, locks, and etcd's temporary
+//! names for new files, because file creation is atomic here.
 
 use prost::Message as _;
 use proto::raftpb;
@@ -13,7 +13,7 @@ use crate::data_dir::{DataDir, WAL_DIR};
 use crate::io::DiskOp;
 use crate::limits;
 
-/// What a record takes beside its entry's data, most often. Only a guess at how much room to make.
+/// The typical overhead of a record beyond its entry's data. Used only to reserve capacity.
 const RECORD_BYTES: usize = 48;
 
 /// A file of the log that is complete.
@@ -23,7 +23,7 @@ struct Closed {
     index: u64,
 }
 
-/// The log's end, and what it has behind it.
+/// The open WAL file and the list of closed ones.
 pub(super) struct Wal {
     encoder: wal::Encoder,
     metadata: Vec<u8>,
@@ -34,14 +34,14 @@ pub(super) struct Wal {
     index: u64,
     file_bytes: u64,
     segment_bytes: u64,
-    /// As written last.
+    /// The last index and hard state written.
     last_index: u64,
     state: raftpb::HardState,
 }
 
 impl Wal {
-    /// A new log: its file holds these entries. Gives the operation that makes it: etcd makes a log in
-    /// a temporary directory and renames that, so that it is there whole or not at all.
+    /// Creates a log with these entries and returns the operation that writes it. The write is
+    /// atomic, as in etcd, which builds the log in a temporary directory and renames it.
     pub(super) fn create(
         metadata: Vec<u8>,
         entries: &[Entry],
@@ -68,8 +68,8 @@ impl Wal {
         (wal, op)
     }
 
-    /// Goes on where a log that was read ends. A torn tail, which promised nothing because its sync
-    /// never returned, is cut off. None for a directory without a log.
+    /// Reopens a log for appending. A torn tail is truncated: its sync never returned, so nothing
+    /// was acknowledged. Returns `None` for a directory without a log.
     pub(super) fn reopen(
         dir: &DataDir<'_>,
         found: &wal::Recovered,
@@ -140,7 +140,8 @@ impl Wal {
         }
     }
 
-    /// Adds the record of a snapshot whose file is on the disk before. `conf_state` is in it since 3.5.
+    /// Adds the record of a snapshot whose file is written first. The record includes `conf_state`
+    /// since 3.5.
     pub(super) fn encode_snapshot(
         &mut self,
         snapshot: &Snapshot,
@@ -157,8 +158,8 @@ impl Wal {
         self.last_index = self.last_index.max(metadata.index);
     }
 
-    /// The disk operations that put these records into the file. A file that has become large enough
-    /// is the last but one from then on.
+    /// The disk operations that append these records, and cut a new file if the current one is
+    /// full.
     pub(super) fn write(&mut self, bytes: Vec<u8>, sync: bool) -> Vec<DiskOp> {
         self.file_bytes += bytes.len() as u64;
         let full = self.file_bytes >= self.segment_bytes;
@@ -183,8 +184,8 @@ impl Wal {
         DiskOp::Replace { path, bytes: head.into() }
     }
 
-    /// Gives up old files: all but the newest few, and none that a start from the snapshot at `index`
-    /// would read (`ReleaseLockTo`, `purgeFile`).
+    /// Removes old files, keeping the newest few and any that a restart from the snapshot at
+    /// `index` would read (`ReleaseLockTo`, `purgeFile`).
     pub(super) fn purge(&mut self, index: u64) -> Vec<DiskOp> {
         let mut removed = Vec::new();
         while self.closed.len() >= limits::WAL_FILES_MAX {

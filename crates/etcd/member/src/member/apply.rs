@@ -1,6 +1,6 @@
-//! How what is committed passes through a member: from `consensus` to `state`, and what became of
-//! it to `services` (`applyAll` and `applySnapshot` in `etcdserver/server.go`). What `state` has
-//! goes back the same way, as snapshots.
+//! The apply path: committed entries go from `consensus` to `state`, and their results to
+//! `services` (`applyAll` and `applySnapshot` in `etcdserver/server.go`). Snapshots go the other
+//! way, from `state` to `consensus`.
 
 use bytes::Bytes;
 
@@ -34,7 +34,7 @@ impl Running {
         }
     }
 
-    /// Who leads, and who got this member's vote.
+    /// Traces changes of role, leader and vote, and notifies the services.
     fn tell_role(&mut self, now: Micros) {
         let raft = self.consensus.standing();
         let (term, vote, leader) = (raft.term(), raft.vote(), raft.leader().unwrap_or(0));
@@ -64,7 +64,7 @@ impl Running {
     fn apply(&mut self, now: Micros, entries: Vec<Entry>) {
         let Some(last) = entries.last().map(|entry| entry.index) else { return };
         let before_replies = self.out.place();
-        // What the backend has already was told by an earlier process.
+        // Entries already in the backend were traced by an earlier process.
         let first_index = self.state.applied().max(self.state.backend_index()) + 1;
         let mut told = Vec::new();
         for entry in entries {
@@ -92,14 +92,14 @@ impl Running {
         }
         self.consensus.applied_to(last);
         let revision = self.state.store().rev();
-        // Told before the replies that rest on it.
+        // Trace the entries before the replies that depend on them.
         self.out.trace_at(before_replies, Trace::Applied { index: last, revision });
         if !told.is_empty() {
             self.out.trace_at(before_replies, Trace::Entries { first_index, entries: told });
         }
     }
 
-    /// Whether the cluster has another version now. It may have become one that this member is too old for.
+    /// Returns whether the cluster version changed, and fails if this member is too old for it.
     pub(super) fn check_version(&mut self) -> Result<bool, String> {
         let membership = self.state.membership();
         let version = membership.cluster_version().unwrap_or_default();
@@ -115,7 +115,7 @@ impl Running {
         Ok(true)
     }
 
-    /// Gives what checkers are told of it: they know the requests of v3 alone.
+    /// Applies an entry and returns its record for the checkers, which understand only v3 requests.
     fn apply_entry(&mut self, now: Micros, entry: &Entry) -> Result<AppliedEntry, String> {
         let nothing = AppliedEntry { data: Bytes::new(), refused: false };
         let data = match consensus::committed(entry)? {
@@ -158,9 +158,9 @@ impl Running {
         Ok(AppliedEntry { data: data.clone(), refused })
     }
 
-    /// Takes a membership change in, or refuses it (M3); raft gets it either way.
+    /// Applies or rejects a membership change; raft is notified in both cases.
     fn change_members(&mut self, now: Micros, change: &Change) -> Result<(), String> {
-        // What stands in the log of a new cluster has been checked by everybody.
+        // Bootstrap entries (id 0) are the same on every member and need no validation.
         let checked = if change.id == 0 {
             Ok(())
         } else {
@@ -183,7 +183,7 @@ impl Running {
     }
 }
 
-/// What the disk has done, and snapshots.
+/// Disk completions and snapshots.
 impl Running {
     pub(super) fn disk_done(&mut self, now: Micros, op: u64) {
         while let Some(done) = self.consensus.synced(op) {
@@ -194,7 +194,7 @@ impl Running {
         }
     }
 
-    /// A snapshot of the leader's is durable: it takes the place of everything.
+    /// Replaces the whole state with a snapshot from the leader, once that is durable.
     fn install(&mut self, now: Micros, snapshot: &Received) {
         let Received { index, agreed, db } = snapshot;
         if let Err(reason) = self.state.install(&self.config, *index, (agreed, db)) {
@@ -214,7 +214,7 @@ impl Running {
         services.answer_reads(&mut desk);
     }
 
-    /// Backend and snapshot on the disk, every so many entries (X3).
+    /// Saves the backend and a snapshot every `--snapshot-count` entries.
     fn save_snapshot_when_due(&mut self) {
         let applied = self.state.applied();
         if !self.consensus.is_snapshot_due(applied) || applied < self.state.backend_index() {
@@ -230,7 +230,7 @@ impl Running {
         }
     }
 
-    /// Makes the snapshot that raft has asked for, and sees after those that were sent.
+    /// Builds the snapshot that raft has requested, and checks the transfers in progress.
     pub(super) fn look_after_snapshots(&mut self, now: Micros) {
         if self.consensus.wants_snapshot() {
             let raft = self.consensus.standing();
@@ -245,7 +245,7 @@ impl Running {
         self.consensus.look_after_snapshots(now);
     }
 
-    /// The backend as it is now, on the disk.
+    /// Commits the backend to disk.
     pub(super) fn write_backend(&mut self) {
         let raft = self.consensus.standing();
         let written = self.state.commit(|index| raft.at(index));

@@ -1,12 +1,11 @@
-//! The member itself: it hands what happens through the doors of its three rooms.
+//! The member's main loop, which connects `consensus`, `state` and `services`.
 //!
-//! A turn is a whole instant. Each input goes to the room that it is for; at the end of the turn,
-//! new proposals and read rounds go to `consensus`, what that has committed to `state`, and what
-//! became of it to `services`, until nobody has anything left to say. How a Ready passes through is
-//! in `apply`.
+//! A turn covers one instant. Each input goes to the layer that handles it. At the end of the turn,
+//! new proposals and read rounds go to `consensus`, committed entries to `state` and their results
+//! to `services`, repeatedly until no work is left. `apply` handles each Ready.
 //!
-//! There are no timers. Every time-out of etcd's that a member has is counted in ticks or looked at in
-//! ticks, of 100 ms; a timer would only make more events.
+//! There are no timers, which would only add events. Every timeout is counted in, or checked at,
+//! ticks of 100 ms.
 
 mod apply;
 
@@ -68,7 +67,7 @@ impl Member {
         out
     }
 
-    /// What it shows of itself; after its end, what it showed last.
+    /// The current status; after the process has exited, the last one.
     pub fn status(&self) -> MemberStatus {
         match &self.running {
             Some(running) => running.status(),
@@ -76,8 +75,8 @@ impl Member {
         }
     }
 
-    /// What it has stored; none while it does not run. This is no input: nothing is counted,
-    /// nothing is traced, nobody waits.
+    /// Inspects the stored data; `None` while the member is not running. This is not an input, so
+    /// it has no effect on counters, traces or pending requests.
     pub fn look(&self, look: &frame::Look) -> Option<frame::Looked> {
         let running = self.running.as_ref()?;
         let Owner { member_id, cluster_id } = running.owner;
@@ -91,31 +90,32 @@ struct Running {
     consensus: Consensus,
     state: State,
     services: Services,
-    /// What services want of consensus.
+    /// The services' pending requests to consensus.
     requests: Requests,
     clients: Clients,
     peers: Peers,
     counters: Counters,
     out: Outbox,
-    /// Up to this entry an earlier process did what is done once: its tokens and alarms are not
-    /// made again.
+    /// Entries up to this index are replayed after a restart, so their one-time effects (tokens and
+    /// alarms) are not repeated.
     replayed_to: u64,
-    /// Calls whose token belongs to a login that is not applied here yet, by its index (A13).
+    /// Calls whose token comes from an Authenticate entry that is not applied here yet, with that
+    /// entry's index.
     parked: Vec<(u64, Input)>,
     /// (role, term, leader) and vote as last traced.
     traced: (frame::Role, u64, u64),
     traced_vote: (u64, u64),
-    /// The cluster's version as it was found fit to run in.
+    /// The cluster version that last passed the compatibility check.
     cluster_version: ClusterVersion,
     /// When a leader other than the one before was first seen.
     leader_elected_us: Micros,
-    /// The election clock of a new member was moved on.
+    /// The initial advance of the election clock is done.
     advanced: bool,
-    /// Whoever looks at the backend's file is to find everything there.
+    /// The backend file is about to be read and must be up to date.
     is_looked_at: bool,
-    /// A graceful stop is on until this time at the latest.
+    /// The deadline of a graceful stop in progress.
     stopping_until_us: Option<Micros>,
-    /// It was removed from the cluster, and stops at this time (M8).
+    /// The time at which this member stops, after it was removed from the cluster.
     removed_stop_us: Option<Micros>,
 }
 
@@ -168,7 +168,7 @@ impl Running {
         Ok((running, outputs))
     }
 
-    /// The services, and the desk that they sit at now.
+    /// The services and the context in which they run.
     fn services(&mut self, now: Micros) -> (&mut Services, Desk<'_>) {
         let desk = Desk {
             now,
@@ -290,14 +290,15 @@ impl Running {
         self.link_heartbeats(false);
     }
 
-    /// How many of raft's ticks end with that tick of the clock.
+    /// The number of raft ticks that elapse during this clock tick.
     fn raft_ticks(&self, ticks: u64) -> u64 {
         let interval_us = Micros::from(self.config.heartbeat_interval_ms.max(1)) * 1_000;
         let until = |ticks: u64| ticks * limits::TICK_US / interval_us;
         until(ticks) - until(ticks - 1)
     }
 
-    /// Keeps idle streams alive, as rafthttp does, so that a silent peer is a dead or cut one.
+    /// Keeps idle streams alive, as rafthttp does, so that silence means a dead or partitioned
+    /// peer.
     fn link_heartbeats(&mut self, all: bool) {
         let own = self.owner.member_id;
         let label = PeerLabel { kind: MessageKind::LinkHeartbeat, ..PeerLabel::default() };
@@ -305,7 +306,7 @@ impl Running {
             if all || self.out.is_idle(member.id) {
                 self.out.peer(member.id, Bytes::new(), label.clone());
             }
-            // Whoever may lead needs to know what everybody runs.
+            // Any member may become leader and then needs every member's version.
             if all || self.out.ticks().is_multiple_of(limits::VERSION_CHECK_TICKS) {
                 let version = PeerMessage::Version(self.config.version());
                 self.out.tell(member.id, &version, MessageKind::LinkHeartbeat);
@@ -315,7 +316,7 @@ impl Running {
 
     fn peer(&mut self, now: Micros, from: u64, bytes: &Bytes) {
         if self.state.membership().is_removed(from) {
-            // Its streams are refused, which is how it learns of it (M8).
+            // A removed member learns of its removal when its streams are refused.
             return self.out.tell(from, &PeerMessage::Gone, MessageKind::Other);
         }
         self.peers.heard(from, now);
@@ -343,12 +344,13 @@ impl Running {
             Some(PeerMessage::Gone) => {
                 self.removed_stop_us.get_or_insert(now);
             }
-            // As with a message of raft's that is none.
+            // Ignored, like an undecodable raft message.
             None => {}
         }
     }
 
-    /// SIGTERM: a leader hands over to the peer heard from last, then the process ends (X6).
+    /// SIGTERM: a leader transfers leadership to the voter it heard from last, then the process
+    /// exits.
     fn stop(&mut self, now: Micros) {
         self.stopping_until_us = Some(now);
         if !self.consensus.standing().is_leader() {
@@ -374,13 +376,14 @@ impl Running {
             self.work(now);
             let unparked = self.unpark(now);
             let (services, mut desk) = self.services(now);
-            // Recipes ask further questions when they are answered: those belong to this turn too.
+            // Lock and election recipes issue further requests when answered; handle those in this
+            // turn too.
             if !services.send_watch_responses(&mut desk) && !unparked {
                 break;
             }
         }
-        // What a start applies waits for the first tick: until then only the files are made or
-        // mended that it needs.
+        // Entries applied at startup are not committed to the backend before the first tick. Until
+        // then, only the files needed to start are created or repaired.
         let is_looked_at = std::mem::take(&mut self.is_looked_at) && self.state.is_behind();
         if self.out.ticks() > 0 && (is_looked_at || self.state.is_commit_due(&self.config)) {
             self.write_backend();
@@ -419,7 +422,8 @@ impl Running {
         }
     }
 
-    /// Calls whose login has been applied meanwhile; whether there were any.
+    /// Resumes parked calls whose Authenticate entry is now applied. Returns whether there were
+    /// any.
     fn unpark(&mut self, now: Micros) -> bool {
         if self.parked.is_empty() {
             return false;
@@ -452,7 +456,7 @@ impl Running {
         }
     }
 
-    /// Tells the members as they are now known here.
+    /// Traces the current membership.
     fn tell_membership(&mut self) {
         let (cluster_id, membership) = (self.owner.cluster_id, self.state.membership());
         let members = membership.members().cloned().collect();

@@ -1,9 +1,8 @@
-//! A copy of a data directory for a new cluster, made offline (`ctlv2/command/backup_command.go`).
+//! Copies a data directory offline for a new cluster (`ctlv2/command/backup_command.go`).
 //!
-//! The copy belongs to a member that nobody knows: what the log says of members is left out, and unless
-//! it is asked for so is everything of v3. It is made to be started with `--force-new-cluster`. One
-//! thing differs: etcd's takes the newest snapshot file that is whole, this one the newest that the log
-//! knows too.
+//! The copy gets new member and cluster ids and is meant to be started with `--force-new-cluster`.
+//! Membership entries are dropped, and so is all v3 data unless requested. One difference: etcd
+//! takes the newest intact snapshot file, whereas this takes the newest that the WAL also records.
 
 use bytes::Bytes;
 use prost::Message as _;
@@ -16,7 +15,7 @@ use crate::data_dir::{DB, DataDir, Owner, WAL_DIR};
 use crate::io::DiskOp;
 use crate::state::{self, attributes_id, files};
 
-/// The copy's files, and what the tool says while it makes them.
+/// The files of the copy and the tool's log output.
 #[derive(Clone, Debug, Default)]
 pub struct Backup {
     pub files: Vec<DiskFile>,
@@ -70,7 +69,7 @@ pub fn backup(files: &[DiskFile], ids: (u64, u64), with_v3: bool) -> Result<Back
     Ok(copy)
 }
 
-/// Why an entry has no place in the copy, in the tool's words.
+/// The tool's log message for an entry that is dropped from the copy; `None` if it is kept.
 fn left_out(entry: &raftpb::Entry, with_v3: bool) -> Result<Option<String>, String> {
     if entry.r#type != 0 {
         return Ok(Some("ignoring EntryConfChange raft entry".into()));

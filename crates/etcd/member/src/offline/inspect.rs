@@ -1,5 +1,5 @@
-//! What the offline tools of 3.6 read out of a database's file: the hash of its history, its living keys,
-//! and which release's schema it has (`etcdutl/hashkv_command.go`, `storage/schema`).
+//! Reads a database file as the offline tools of 3.6 do: the hash of its history, the number of
+//! live keys, and its schema version (`etcdutl/hashkv_command.go`, `storage/schema`).
 
 use bytes::Bytes;
 use mvcc::RangeOptions;
@@ -9,7 +9,7 @@ use crate::MemberConfig;
 use crate::state::State;
 use crate::state::files::{self, Meta};
 
-/// What `etcdutl hashkv` prints.
+/// The output of `etcdutl hashkv`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FileHash {
     pub hash: u32,
@@ -23,20 +23,20 @@ fn state(file: &Bytes, profile: Profile) -> Result<State, String> {
     State::from_db(file, &config)
 }
 
-/// The hash of the history up to `rev`, 0 for all of it (H1, H2).
+/// The hash of the history up to `rev`, 0 for all of it.
 ///
 /// # Errors
-/// The file is no database, or the revision is compacted or still to come.
+/// The file is not a database, or the revision is compacted or in the future.
 pub fn hash_kv(file: &Bytes, rev: i64, profile: Profile) -> Result<FileHash, String> {
     let hash = state(file, profile)?.store().hash_kv(rev).map_err(|e| e.to_string())?;
     let mvcc::HashKv { hash, compact_revision, hash_revision } = hash;
     Ok(FileHash { hash, hash_revision, compact_revision })
 }
 
-/// How many keys live in it (N8 of 3.6). A sum behind the pages is no part of it.
+/// The number of live keys, as 3.6's `snapshot status` reports it. A trailing checksum is ignored.
 ///
 /// # Errors
-/// The file is no database.
+/// The file is not a database.
 pub fn live_keys(file: &Bytes) -> Result<u64, String> {
     let state = state(file, Profile::V3_6)?;
     let options = RangeOptions { count_only: true, ..RangeOptions::default() };
@@ -44,7 +44,7 @@ pub fn live_keys(file: &Bytes) -> Result<u64, String> {
     Ok(found.count.unsigned_abs())
 }
 
-/// Which release's members a database is for.
+/// The storage schema version of a database.
 #[derive(Clone, Debug)]
 pub struct Schema {
     file: Bytes,
@@ -53,12 +53,12 @@ pub struct Schema {
 
 impl Schema {
     /// # Errors
-    /// The file is no database.
+    /// The file is not a database.
     pub fn read(file: &Bytes) -> Result<Schema, String> {
         Ok(Schema { file: file.clone(), meta: files::meta(file)? })
     }
 
-    /// `3.6.0`, where the file says so itself.
+    /// The version recorded in the file, if any, such as `3.6.0`.
     pub fn storage_version(&self) -> Option<&str> {
         self.meta.storage_version.as_deref()
     }
@@ -71,10 +71,10 @@ impl Schema {
         }
     }
 
-    /// The same file for 3.5 or 3.6.
+    /// The file converted to the schema of 3.5 or 3.6.
     ///
     /// # Errors
-    /// The file is no database.
+    /// The file is not a database.
     pub fn at(&self, minor: u32) -> Result<Bytes, String> {
         let version = (minor > 5).then(|| format!("3.{minor}.0"));
         files::with_storage_version(&self.file, version.as_deref())

@@ -1,9 +1,9 @@
-//! v2's keys as keys of v3, offline (`ctlv3/command/migrate_command.go` of 3.4): the old tree is made
-//! again from the snapshot file and the log, and each of its values is written into the backend at the
-//! revision that was its index there.
+//! Migrates v2 keys to v3 offline (`ctlv3/command/migrate_command.go` of 3.4). The v2 store is
+//! rebuilt from the snapshot file and the log, and each value is written to the backend with its v2
+//! index as the revision.
 //!
-//! As in etcd's tool all entries of the log count, committed or not; directories and hidden names have
-//! no place in v3; what expires is kept unless it is asked to be left out, and never expires again.
+//! As in etcd's tool, all log entries count, committed or not. Directories and hidden keys are
+//! dropped. Keys with a TTL are kept unless excluded, and no longer expire.
 
 use bytes::Bytes;
 use prost::Message as _;
@@ -19,23 +19,23 @@ use crate::state::{self, State, VERSION, files};
 use crate::version::Version;
 use crate::{MemberConfig, Profile};
 
-/// What became of the tree.
+/// The result of a migration.
 #[derive(Clone, Debug, Default)]
 pub struct Migrated {
-    /// The new backend; none when there never was a key of v2's.
+    /// The new backend; `None` if there never was a v2 key.
     pub db: Option<Bytes>,
-    /// What the tool says while it reads, as JSON lines.
+    /// The tool's log output, as JSON lines.
     pub told: Vec<String>,
 }
 
-/// A value with what v3 knows of it.
+/// A v2 value converted to a v3 key-value.
 #[derive(Clone, Debug)]
 struct Value {
     kv: KeyValue,
     expires: bool,
 }
 
-/// Reads the directory that holds `files` and gives the backend with v2's keys in it.
+/// Reads the data directory `files` and returns the backend with the v2 keys added.
 ///
 /// # Errors
 /// The text of the tool's error: the log, the snapshot or the backend cannot be read.
@@ -55,7 +55,7 @@ pub fn migrate(files: &[DiskFile], no_ttl: bool, unix_ns: i64) -> Result<Migrate
     Ok(Migrated { db: Some(db), told })
 }
 
-/// The state after the last entry, of which only the tree counts.
+/// The state after the last entry; only its v2 store is used.
 struct OldTree {
     state: State,
     /// The last entry that is not about members.
@@ -143,7 +143,7 @@ impl OldTree {
         Ok(())
     }
 
-    /// A line of the library that keeps the members; the tool gives it no ids of its own.
+    /// Logs a line as the membership package does; the tool passes it no cluster or member id.
     fn tell(&mut self, message: &str, fields: &str) {
         self.told.push(format!(
             "{{\"level\":\"info\",\"msg\":\"{message}\",\"cluster-id\":\"0\",\"local-member-id\":\"0\",{fields}}}"
@@ -161,7 +161,7 @@ impl OldTree {
         let from =
             self.state.membership().cluster_version().and_then(Version::parse).map(Version::short);
         match from {
-            // The tool names both of them so.
+            // The real tool names both fields "from".
             Some(from) => {
                 self.tell(
                     "updated cluster version",
@@ -175,7 +175,7 @@ impl OldTree {
         self.tell_enabled(&to);
     }
 
-    /// What the snapshot file says of the members.
+    /// Logs the cluster version and members recovered from the snapshot file.
     fn tell_recovered(&mut self) {
         let version =
             self.state.membership().cluster_version().and_then(Version::parse).map(Version::short);
@@ -214,7 +214,7 @@ fn collect(node: &NodeExtern, values: &mut Vec<Value>) {
             value: Bytes::from(value.clone()),
             create_revision: number(node.created_index),
             mod_revision: number(node.modified_index),
-            // How often it was written nobody knows.
+            // v2 does not record how often a key was written.
             version: 1,
             lease: 0,
         };
@@ -223,7 +223,7 @@ fn collect(node: &NodeExtern, values: &mut Vec<Value>) {
     node.nodes.iter().for_each(|child| collect(child, values));
 }
 
-/// Its name in the bucket of keys (R6).
+/// The key-value's key in the `key` bucket: main revision, `_`, sub revision.
 fn key(kv: &KeyValue) -> Vec<u8> {
     let main = kv.mod_revision.to_be_bytes();
     [&main[..], b"_", &0_i64.to_be_bytes()].concat()

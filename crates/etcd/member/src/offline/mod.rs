@@ -1,5 +1,5 @@
-//! What the offline tools do to a data directory or a database, with no member running (`etcdutl`,
-//! and those commands of `etcdctl` that ask no server).
+//! Offline tools that work on a data directory or a database with no member running (`etcdutl`, and
+//! the `etcdctl` commands that contact no server).
 
 mod backup;
 mod inspect;

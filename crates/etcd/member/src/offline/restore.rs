@@ -1,10 +1,10 @@
-//! A data directory out of a snapshot of the database (`clientv3/snapshot/v3_snapshot.go`, `etcdutl` in
-//! 3.5; N4, N5).
+//! Builds a data directory from a database snapshot (`clientv3/snapshot/v3_snapshot.go`, `etcdutl`
+//! in 3.5).
 //!
-//! The directory is that of a member of a new cluster: ids come from the flags, and the log begins with
-//! the members as they are given there. Keys with their revisions, leases, users, roles and alarms stay;
-//! who was a member of the old cluster is left out, in 3.4 too, where the real tool leaves it in the
-//! file and goes by what it wrote beside it.
+//! The directory belongs to a member of a new cluster: ids come from the flags, and the log begins
+//! with the members listed there. Keys with their revisions, leases, users, roles and alarms are
+//! kept. The old membership is dropped, even for 3.4, where the real tool leaves it in the database
+//! and uses the membership that it writes outside the database.
 
 use bytes::Bytes;
 use proto::{Profile, raftpb};
@@ -19,7 +19,7 @@ use crate::initial::Initial;
 use crate::state::{Place, State, files};
 use crate::{MemberConfig, PeerConfig};
 
-/// The flags of `snapshot restore` that say whose directory it is to be.
+/// The flags of `snapshot restore` that identify the new member.
 #[derive(Clone, Debug)]
 pub struct Restore {
     pub name: String,
@@ -27,12 +27,12 @@ pub struct Restore {
     pub initial_cluster_token: String,
     pub initial_advertise_peer_urls: Vec<String>,
     pub profile: Profile,
-    /// By how much the revision goes up, so that it never seems to have gone back; 0 leaves all as it
-    /// is. What came before is compacted then (N7).
+    /// How much to raise the revision so that clients never see it decrease; 0 leaves it unchanged.
+    /// Earlier revisions are then marked compacted.
     pub bump_revision: u64,
 }
 
-/// The directory's files, and who its members are.
+/// The restored directory's files and its members.
 #[derive(Clone, Debug)]
 pub struct Restored {
     pub files: Vec<DiskFile>,
@@ -43,14 +43,14 @@ pub struct Restored {
     pub bumped: Option<(i64, i64)>,
 }
 
-/// What a sum adds to a file of whole pages.
+/// The size of the checksum that follows the last page.
 const SUM_BYTES: usize = 32;
 
 impl Restore {
-    /// Whether the flags hold together.
+    /// Validates the flags.
     ///
     /// # Errors
-    /// etcd's text.
+    /// etcd's error message.
     pub fn verify(&self) -> Result<(), String> {
         let bootstrap = Bootstrap {
             name: &self.name,
@@ -62,10 +62,10 @@ impl Restore {
     }
 }
 
-/// Makes the directory out of a database ([`saved_db`]).
+/// Builds the directory from a database ([`saved_db`]).
 ///
 /// # Errors
-/// When the flags do not say who this is, or the bytes are no database.
+/// The initial cluster does not include this member, or the bytes are not a database.
 pub fn restore(db: &Bytes, restore: &Restore) -> Result<Restored, String> {
     let config = MemberConfig {
         name: restore.name.clone(),
@@ -95,7 +95,7 @@ pub fn restore(db: &Bytes, restore: &Restore) -> Result<Restored, String> {
     Ok(Restored { files, cluster_id: initial.cluster_id, members, bumped })
 }
 
-/// A saved snapshot without the sum at its end, if it has one.
+/// A saved snapshot without its trailing checksum, if it has one.
 pub fn without_sum(file: &Bytes) -> Bytes {
     let sum_bytes = if file.len() % 512 == SUM_BYTES { SUM_BYTES } else { 0 };
     file.slice(..file.len() - sum_bytes)
@@ -104,7 +104,7 @@ pub fn without_sum(file: &Bytes) -> Bytes {
 /// The database in a saved snapshot.
 ///
 /// # Errors
-/// The text of etcd: a sum that is missing or wrong.
+/// etcd's message for a missing or wrong checksum.
 pub fn saved_db(file: &Bytes, skip_hash_check: bool) -> Result<Bytes, String> {
     let db = without_sum(file);
     if db.len() == file.len() && !skip_hash_check {

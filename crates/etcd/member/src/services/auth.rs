@@ -25,7 +25,7 @@ pub(super) fn call(desk: &mut Desk<'_>, caller: Caller<'_>, method: &str, body: 
                     ..InternalRaftRequest::default()
                 },)*
                 method::auth::AUTHENTICATE => {
-                    // A5: first a linearizable look at the password, then the login itself.
+                    // First check the password after a linearizable read, then propose the login.
                     desk.read_later(caller.to, What::Password(decode(body)?));
                     return Ok(Then::Wait);
                 }
@@ -60,13 +60,13 @@ pub(super) fn call(desk: &mut Desk<'_>, caller: Caller<'_>, method: &str, body: 
     desk.write(caller, request)
 }
 
-/// A6: the log gets the hash, and no password.
+/// Replaces the password with its hash, so that it never enters the log.
 fn hash_user_add(desk: &mut Desk<'_>, add: &mut AuthUserAddRequest) {
     let (cost, salt) = (desk.flags.bcrypt_cost, desk.requests.ids.draw_16());
     ::auth::hash_user_add(add, cost, salt);
 }
 
-/// 3.5 takes an empty password for none: nothing opens that user's door from then on.
+/// Since 3.5 an empty password means no password: the user can no longer log in with one.
 fn hash_change_password(desk: &mut Desk<'_>, change: &mut AuthUserChangePasswordRequest) {
     if desk.flags.profile >= Profile::V3_5 && change.password.is_empty() {
         return;
@@ -75,8 +75,8 @@ fn hash_change_password(desk: &mut Desk<'_>, change: &mut AuthUserChangePassword
     ::auth::hash_change_password(change, cost, salt);
 }
 
-/// Everything that was committed when the login came is applied: the password is looked at, and the
-/// login proposed.
+/// Checks the password and proposes the login. Called once all entries that were committed when the
+/// request arrived are applied.
 pub(super) fn log_in(desk: &mut Desk<'_>, to: To, request: AuthenticateRequest) -> Answer {
     let auth_revision = desk.state.auth().check_password(&request.name, &request.password)?;
     let login = InternalAuthenticateRequest {
@@ -93,7 +93,8 @@ pub(super) fn log_in(desk: &mut Desk<'_>, to: To, request: AuthenticateRequest) 
     Ok(Then::Wait)
 }
 
-/// A login was applied: each member gives the same token, and keeps it by itself.
+/// Issues the token for an applied login. Every member computes the same token and stores it
+/// locally.
 pub(super) fn give_token(
     desk: &mut Desk<'_>,
     login: &InternalAuthenticateRequest,

@@ -1,4 +1,4 @@
-//! Who is there: logins, and the streams that clients have open (`api/v3rpc/interceptor.go`).
+//! Per-client state: auth tokens and open streams (`api/v3rpc/interceptor.go`).
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -8,7 +8,7 @@ use proto::{Code, Metadata, Status, error};
 use crate::{CallId, Micros, limits};
 
 pub(crate) struct Clients {
-    /// Each member's own: a token of one that restarts is lost.
+    /// Local to this member and lost on restart.
     pub(super) tokens: SimpleTokens,
     pub(super) streams: Streams,
 }
@@ -21,23 +21,23 @@ pub(super) struct Streams {
 pub(super) struct Stream {
     pub(super) metadata: Metadata,
     pub(super) kind: Kind,
-    /// Looks in a row at which there was no leader.
+    /// The number of consecutive checks that found no leader.
     leaderless: u64,
 }
 
 /// Which service a stream belongs to.
 pub(super) enum Kind {
     Watch,
-    /// The database; its one request has not come yet.
+    /// The Snapshot stream, before its single request has arrived.
     Snapshot,
-    /// An election's leaders; the recipe has the rest.
+    /// An election's Observe stream; the recipe holds the rest of its state.
     Observe {
-        /// The one request has come.
+        /// The single request has arrived.
         asked: bool,
     },
-    /// A call by HTTP whose answer comes in pieces.
+    /// An HTTP call with a streamed response.
     Http {
-        /// The one request has come.
+        /// The single request has arrived.
         asked: bool,
     },
     KeepAlive {
@@ -53,7 +53,7 @@ impl Clients {
         Clients { tokens: SimpleTokens::new(token_ttl_us), streams: Streams::default() }
     }
 
-    /// What a stream was opened with.
+    /// The metadata that a stream was opened with.
     pub(super) fn metadata(&self, call: CallId) -> Option<&Metadata> {
         self.streams.open.get(&call).map(|stream| &stream.metadata)
     }
@@ -76,14 +76,14 @@ impl Streams {
         self.open.get(&call).is_some_and(|stream| matches!(stream.kind, Kind::Http { .. }))
     }
 
-    /// W17: a look at whether there is a leader. Streams that asked for one end after three looks
+    /// Checks for a leader. Streams that require one are closed after three consecutive checks
     /// without.
     pub(super) fn look_for_leader(&mut self, has_leader: bool) -> Vec<(CallId, Status)> {
         let mut ended = Vec::new();
         for (call, stream) in &mut self.open {
             stream.leaderless = if has_leader { 0 } else { stream.leaderless + 1 };
             if stream.metadata.require_leader && stream.leaderless >= limits::NO_LEADER_LOOKS {
-                // Observe does not know why its context ended, and says so.
+                // Observe does not know why its context ended and reports a plain cancellation.
                 let status = match stream.kind {
                     Kind::Observe { .. } => Status::new(Code::Canceled, "context canceled"),
                     Kind::Watch | Kind::KeepAlive { .. } | Kind::Snapshot | Kind::Http { .. } => {

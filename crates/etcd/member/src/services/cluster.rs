@@ -1,4 +1,4 @@
-//! Cluster: the members and their changes (`v3rpc/member.go`, `etcdserver/server.go`; M3 to M11).
+//! The Cluster service: lists and changes the members (`v3rpc/member.go`, `etcdserver/server.go`).
 
 use bytes::Bytes;
 use proto::etcdserverpb::{
@@ -21,7 +21,7 @@ pub(super) fn call(desk: &mut Desk<'_>, caller: Caller<'_>, method: &str, body: 
         method::cluster::MEMBER_ADD => member_add(desk, caller, decode(body)?),
         method::cluster::MEMBER_REMOVE => member_remove(desk, caller, decode(body)?),
         method::cluster::MEMBER_UPDATE => member_update(desk, caller, decode(body)?),
-        // Section 18: 3.3 has no learners.
+        // 3.3 has no learners.
         method::cluster::MEMBER_PROMOTE if desk.flags.profile > Profile::V3_3 => {
             desk.check_admin(caller.metadata)?;
             Ok(Then::AskLeader(method::cluster::MEMBER_PROMOTE, body))
@@ -30,7 +30,7 @@ pub(super) fn call(desk: &mut Desk<'_>, caller: Caller<'_>, method: &str, body: 
     }
 }
 
-/// M11: from 3.5 on a client may ask for a linearizable list, and etcdctl does.
+/// Since 3.5 a client may request a linearizable list, and etcdctl does.
 fn member_list(desk: &mut Desk<'_>, caller: Caller<'_>, request: MemberListRequest) -> Answer {
     desk.check_somebody(caller.metadata)?;
     if request.linearizable && desk.flags.profile > Profile::V3_4 {
@@ -40,7 +40,7 @@ fn member_list(desk: &mut Desk<'_>, caller: Caller<'_>, request: MemberListReque
     Ok(Then::Answer(list(desk)))
 }
 
-/// All members, as removal, update and promotion answer too.
+/// The member list, which is also the response to a removal, update or promotion.
 pub(super) fn list(desk: &Desk<'_>) -> Body {
     let response = MemberListResponse { header: None, members: members(desk).collect() };
     Body::with(Header::WithoutRevision, &response)
@@ -80,8 +80,9 @@ fn member_add(desk: &mut Desk<'_>, caller: Caller<'_>, request: MemberAddRequest
     Ok(Then::Wait)
 }
 
-/// M4: every voter has been heard from for five seconds; in late patches, such as 3.6.17, a quorum of
-/// what the cluster will be, with the new one counted as down. A cluster of one may always grow.
+/// Every voter must have been connected for five seconds. Late patches, such as 3.6.17, require
+/// only a quorum of the resulting cluster, counting the new member as down. A cluster of one may
+/// always grow.
 fn check_connected(desk: &Desk<'_>) -> Result<(), Status> {
     let voters = desk.state.membership().voters().count();
     let needed = match desk.flags.profile {
@@ -109,7 +110,7 @@ fn member_remove(desk: &mut Desk<'_>, caller: Caller<'_>, request: MemberRemoveR
     Ok(Then::Wait)
 }
 
-/// M4: a dead member may go, one that is alive only if a quorum of living ones stays.
+/// An inactive member may be removed; an active one only if a quorum of active members remains.
 fn check_removable(desk: &Desk<'_>, target: u64) -> Result<(), Status> {
     let membership = &desk.state.membership();
     let is_learner = membership.get(target).is_some_and(|member| member.is_learner);
@@ -127,7 +128,7 @@ fn check_removable(desk: &Desk<'_>, target: u64) -> Result<(), Status> {
     if active.saturating_sub(1) < 1 + left / 2 { Err(error::unhealthy()) } else { Ok(()) }
 }
 
-/// M10. etcdctl sends no learner flag, and up to 3.5 a learner is so updated into a non-learner.
+/// etcdctl sends no learner flag, so up to 3.5 an update turns a learner into a non-learner.
 fn member_update(desk: &mut Desk<'_>, caller: Caller<'_>, request: MemberUpdateRequest) -> Answer {
     check_urls(&request.peer_ur_ls)?;
     desk.check_admin(caller.metadata)?;
@@ -137,7 +138,7 @@ fn member_update(desk: &mut Desk<'_>, caller: Caller<'_>, request: MemberUpdateR
     Ok(Then::Wait)
 }
 
-/// M6, on the leader.
+/// Promotes a learner. Runs on the leader.
 pub(super) fn promote(desk: &mut Desk<'_>, to: To, target: u64) -> Answer {
     check_promotable(desk, target)?;
     let member = MemberInfo { id: target, ..MemberInfo::default() };
@@ -168,12 +169,12 @@ fn configure(desk: &mut Desk<'_>, to: To, node_id: u64, kind: Kind) {
     desk.requests.proposals.add_change(Waiter::Client(to), change, desk.now);
 }
 
-/// The server maps it to a client's type, so that its code gets lost (M4).
+/// The server maps this error to the client-side type, which loses its gRPC code.
 fn not_enough_started() -> Status {
     Status::new(Code::Unknown, error::member_not_enough_started().message)
 }
 
-/// All members after a change; for an addition the new one too.
+/// The response to an applied change: all members and, for an addition, the new member.
 pub(super) fn changed(desk: &Desk<'_>, change: &Change) -> Body {
     if !matches!(change.kind, Kind::Add { promote: false, .. }) {
         return list(desk);
@@ -184,7 +185,8 @@ pub(super) fn changed(desk: &Desk<'_>, change: &Change) -> Body {
     Body::with(Header::WithoutRevision, &response)
 }
 
-/// M10: what `types.NewURLs` takes: http, https or unix, a host with a port, and no path.
+/// Accepts the URLs that `types.NewURLs` does: http, https or unix, a host with a port, and no
+/// path.
 fn check_urls(urls: &[String]) -> Result<(), Status> {
     let is_good = |url: &String| {
         let Some((scheme, rest)) = url.split_once("://") else { return false };

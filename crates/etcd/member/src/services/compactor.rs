@@ -1,4 +1,4 @@
-//! Automatic compaction (`etcdserver/api/v3compactor`; K8).
+//! Automatic compaction (`etcdserver/api/v3compactor`).
 
 use std::collections::VecDeque;
 
@@ -9,23 +9,23 @@ use super::proposals::Waiter;
 use crate::AutoCompaction;
 use crate::{Micros, limits};
 
-/// `periodic` looks at the revision ten times in each of its periods.
+/// `periodic` mode samples the revision ten times per period.
 const SAMPLES_PER_PERIOD: u64 = 10;
 const PERIOD_US_MAX: Micros = 3_600_000_000;
-/// `revision` looks this often.
+/// The check interval of `revision` mode.
 const REVISION_CHECK_US: Micros = 300_000_000;
 
 #[derive(Default)]
 pub(super) struct Compactor {
     last_look_us: Micros,
     last_compaction_us: Micros,
-    /// Revisions as they were, oldest first.
+    /// Sampled revisions, oldest first.
     samples: VecDeque<i64>,
 }
 
 impl Compactor {
-    /// A look with every tick. All members go on sampling, so that whoever takes over knows how old what
-    /// is; only the leader compacts.
+    /// Called on every tick. Only the leader compacts, but all members sample so that a new leader
+    /// knows the age of each revision.
     pub(super) fn look(&mut self, desk: &mut Desk<'_>) {
         let (now, current) = (desk.now, desk.state.store().rev());
         let leads = desk.raft.is_leader();

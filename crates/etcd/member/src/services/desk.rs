@@ -1,9 +1,9 @@
-//! The desk at which a service sits: all that it can see and do.
+//! The context of a service: everything that it can read and do.
 //!
-//! It reads the state, and changes of it only what is this member's own. It proposes, waits for a
-//! read index, and answers. It sees how raft stands and which peers are there; all that it can want
-//! of them is that another member leads. The member lays the desk anew for each thing that happens,
-//! so nothing on it outlives that.
+//! A service reads the state but changes only the parts local to this member. It proposes, waits
+//! for a read index, and responds. It can read the raft state and peer connectivity, and its only
+//! control over raft is requesting a leadership transfer. The member builds a new `Desk` for each
+//! event.
 
 use auth::AuthInfo;
 use bytes::Bytes;
@@ -45,12 +45,12 @@ pub(crate) struct Desk<'a> {
     pub(crate) out: Answers<'a>,
 }
 
-/// Ways into the log.
+/// Proposals and linearizable reads.
 impl Desk<'_> {
     /// Puts a client's request into the log; the answer comes when it is applied.
     pub(super) fn write(&mut self, caller: Caller<'_>, request: InternalRaftRequest) -> Answer {
         if self.raft.commit() > self.state.applied() + limits::COMMIT_APPLY_GAP_MAX {
-            // The server maps it to a client's type, so that its code gets lost (M4).
+            // The server maps this error to the client-side type, which loses its gRPC code.
             return Err(Status::new(Code::Unknown, error::too_many_requests().message));
         }
         let info = self.auth_info(caller.metadata)?;
@@ -61,7 +61,7 @@ impl Desk<'_> {
         Ok(Then::Wait)
     }
 
-    /// The same for what takes space: a full database raises the alarm first (K1).
+    /// Like `write`, for requests that use space: a full database raises the NOSPACE alarm instead.
     pub(super) fn write_within_quota(
         &mut self,
         caller: Caller<'_>,
@@ -74,10 +74,10 @@ impl Desk<'_> {
         self.write(caller, request)
     }
 
-    /// Raises NOSPACE; then whoever asked, if anybody did, hears of it (K1).
+    /// Proposes the NOSPACE alarm; the caller, if any, gets the error once it is applied.
     ///
     /// # Errors
-    /// It is up already.
+    /// The alarm is already active.
     pub(super) fn raise_no_space(&mut self, to: Option<To>) -> Result<(), Status> {
         if self.state.alarms().is_raised(AlarmType::Nospace) {
             return Err(error::no_space());
@@ -93,7 +93,7 @@ impl Desk<'_> {
         Ok(())
     }
 
-    /// Puts a request on its way to the log, in that user's name.
+    /// Queues a request for proposal as the given user.
     pub(super) fn submit(
         &mut self,
         waiter: Waiter,
@@ -107,7 +107,7 @@ impl Desk<'_> {
         self.requests.proposals.add(id, waiter, request.encode_to_vec(), self.now);
     }
 
-    /// A request of the member's own, which nobody may refuse.
+    /// Queues an internal request, as root if auth is enabled so that it cannot be denied.
     pub(super) fn submit_own(&mut self, waiter: Waiter, request: InternalRaftRequest) {
         let auth = self.state.auth();
         let root = auth
@@ -116,7 +116,7 @@ impl Desk<'_> {
         self.submit(waiter, root, request);
     }
 
-    /// Puts a request of v2's on its way to the log.
+    /// Queues a v2 request for proposal.
     pub(super) fn submit_v2(&mut self, waiter: Waiter, mut request: Request) {
         request.id = self.requests.ids.fresh();
         self.requests.proposals.add(request.id, waiter, request.encode_to_vec(), self.now);
@@ -129,16 +129,17 @@ impl Desk<'_> {
     }
 }
 
-/// Who asks.
+/// Authentication and authorization.
 impl Desk<'_> {
-    /// Who calls: by token, else by certificate; nobody while auth is off (A3).
+    /// Identifies the caller by token, otherwise by certificate; `None` while auth is disabled.
     pub(super) fn auth_info(
         &mut self,
         metadata: &Metadata,
     ) -> Result<Option<AuthInfo>, auth::Error> {
         let auth = self.state.auth();
         if !auth.is_enabled() {
-            // Up to 3.5 a token is looked up whether auth is on or not, and switching it off ends them all.
+            // Up to 3.5 a token is checked even if auth is disabled, and disabling auth invalidates
+            // all tokens.
             let is_stale = metadata.token.is_some() && self.flags.profile < Profile::V3_6;
             return if is_stale { Err(auth::Error::InvalidAuthToken) } else { Ok(None) };
         }
@@ -150,13 +151,13 @@ impl Desk<'_> {
         Ok(common_name.map(|name| auth.info_from_common_name(name)))
     }
 
-    /// A7, in the words of the services that map auth's errors.
+    /// Requires the root role, for services that map auth errors to gRPC errors.
     pub(super) fn check_admin(&mut self, metadata: &Metadata) -> Result<(), Status> {
         let info = self.auth_info(metadata)?.unwrap_or_default();
         Ok(self.state.auth().is_admin_permitted(&info)?)
     }
 
-    /// Since late patches of 3.6, while auth is on, whoever asks for anything must be a user.
+    /// Since late patches of 3.6, requires an authenticated user while auth is enabled.
     pub(super) fn check_somebody(&mut self, metadata: &Metadata) -> Result<(), Status> {
         if self.flags.profile < Profile::V3_6 || !self.state.auth().is_enabled() {
             return Ok(());
@@ -165,8 +166,8 @@ impl Desk<'_> {
         Ok(())
     }
 
-    /// The same of whoever wants something of these leases, with the right to do it to each of their
-    /// keys; root may do all.
+    /// Like `check_somebody`, and also requires permission for every key attached to these leases.
+    /// Root is always permitted.
     pub(super) fn check_lease_keys(
         &mut self,
         metadata: &Metadata,
@@ -185,7 +186,8 @@ impl Desk<'_> {
         Ok(keys.try_for_each(|keys| check(auth, &info, &keys))?)
     }
 
-    /// A7 for Maintenance. Up to 3.5 it does not map auth's errors: their raw text reaches the client.
+    /// Requires the root role for Maintenance. Up to 3.5 it does not map auth errors, so their raw
+    /// text reaches the client.
     pub(super) fn check_root(&mut self, metadata: &Metadata) -> Result<(), Status> {
         if self.flags.profile >= Profile::V3_6 {
             return self.check_admin(metadata);
@@ -195,13 +197,13 @@ impl Desk<'_> {
         self.state.auth().is_admin_permitted(&info).map_err(auth::Error::unmapped)
     }
 
-    /// A13: a token of a login that is not applied here yet waits for it; its index.
+    /// The log index of the token's login, if that is not applied here yet and the call must wait.
     pub(crate) fn login_to_wait_for(&self, metadata: &Metadata) -> Option<u64> {
         let token = metadata.token.as_deref()?;
         auth::token_index(token).filter(|index| *index > self.state.applied())
     }
 
-    /// The same for what a stream says.
+    /// The same for a message on a stream.
     pub(crate) fn stream_login_to_wait_for(&self, call: CallId) -> Option<u64> {
         self.login_to_wait_for(self.clients.metadata(call)?)
     }
@@ -211,10 +213,10 @@ impl Desk<'_> {
         member.is_some_and(|member| member.is_learner)
     }
 
-    /// M7; up to 3.5 the code is Unavailable.
+    /// The error for a call that a learner does not serve; up to 3.5 the code is Unavailable.
     pub(super) fn not_for_learners(&self) -> Status {
         let refusal = error::not_supported_for_learner();
-        // Section 16: its code is a newer one.
+        // The code changed in 3.6.
         match self.flags.profile >= Profile::V3_6 {
             true => refusal,
             false => Status::new(Code::Unavailable, refusal.message),
@@ -222,9 +224,9 @@ impl Desk<'_> {
     }
 }
 
-/// Ways to answer.
+/// Responses.
 impl Desk<'_> {
-    /// The answer to a call, or the end of a stream, that rests on no entry.
+    /// Responds to a call, or ends a stream, without acknowledging a log entry.
     pub(super) fn reply(&mut self, call: CallId, result: Result<Bytes, Status>) {
         self.out.reply(call, result, 0);
     }

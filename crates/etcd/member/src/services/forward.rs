@@ -1,8 +1,8 @@
-//! What only the leader can do, asked of it by another member: renewing a lease, looking at one, and
-//! promoting a learner.
+//! Forwards requests that only the leader can serve: lease renewal, lease TTL queries and learner
+//! promotion.
 //!
-//! An ask waits for a leader, goes to it, and goes to the next one when that changes, until the
-//! request's time at the server is up.
+//! A request waits for a leader, is sent to it, and is resent when the leader changes, until the
+//! server's request timeout expires.
 
 use std::collections::BTreeMap;
 
@@ -30,7 +30,7 @@ pub(super) struct Forwards {
 }
 
 impl Forwards {
-    /// A new ask; its number is for [`Forwards::send`].
+    /// Adds a request and returns its number for [`Forwards::send`].
     pub(super) fn add(
         &mut self,
         desk: &mut Desk<'_>,
@@ -44,8 +44,8 @@ impl Forwards {
         number
     }
 
-    /// Sends an ask to a leader that does not have it yet. Gives it back when this member leads:
-    /// then it is to be done here.
+    /// Sends a request unless the current leader already has it. If this member is the leader,
+    /// returns the request to be served locally.
     pub(super) fn send(&mut self, desk: &mut Desk<'_>, number: u64) -> Option<Ask> {
         if desk.raft.is_leader() {
             return self.open.remove(&number);
@@ -59,7 +59,7 @@ impl Forwards {
         None
     }
 
-    /// Asks whose time is over.
+    /// Removes and returns the requests that have timed out.
     pub(super) fn take_over(&mut self, now: Micros) -> Vec<Ask> {
         self.open.extract_if(.., |_, ask| ask.deadline_us <= now).map(|(_, ask)| ask).collect()
     }
@@ -68,8 +68,8 @@ impl Forwards {
         self.open.keys().copied().collect()
     }
 
-    /// The leader has answered: who asked, and what. None when it leads no more: then the next one
-    /// is asked.
+    /// Handles the leader's response and returns the caller and the result. Returns `None` if that
+    /// member is no longer the leader; the request then goes to the next one.
     pub(super) fn answered(
         &mut self,
         number: u64,

@@ -1,5 +1,5 @@
-//! Numbers for requests (`pkg/idutil`), and chance for salts, tokens and read rounds: a draw has a
-//! number of its own too, so that no two members ever share one.
+//! Request ids (`pkg/idutil`), and random values for salts, tokens and read rounds. Each random
+//! value consumes an id, so no two members share one.
 
 use crate::Micros;
 use crate::chance::{Purpose, draw};
@@ -11,13 +11,13 @@ pub(super) struct Ids {
 }
 
 impl Ids {
-    /// Member, start time and a counter make an id that no restart repeats.
+    /// Ids combine the member id, the start time and a counter, so a restart never repeats one.
     pub(super) fn new(seed: u64, member_id: u64, now: Micros) -> Ids {
         let last = (member_id << 48) | ((now / 1000) & 0xff_ffff_ffff) << 8;
         Ids { seed, member_id, last }
     }
 
-    /// A number for a request that no other request of any member has.
+    /// A request id that is unique across all members.
     pub(super) fn fresh(&mut self) -> u64 {
         self.last += 1;
         self.last
@@ -28,7 +28,7 @@ impl Ids {
         draw(self.seed, Purpose::RequestId, self.member_id, number)
     }
 
-    /// A salt, or the letters of a token.
+    /// Sixteen random bytes, for a salt or a token.
     pub(super) fn draw_16(&mut self) -> [u8; 16] {
         let (low, high) = (self.draw_bits(), self.draw_bits());
         let mut bytes = [0; 16];

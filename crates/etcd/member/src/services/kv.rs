@@ -26,7 +26,7 @@ pub(super) fn call(desk: &mut Desk<'_>, caller: Caller<'_>, method: &str, body: 
     }
 }
 
-/// Q10: a linearizable range waits for its read index, a serializable one is answered at once.
+/// A linearizable range waits for its read index; a serializable one is answered at once.
 pub(super) fn range(desk: &mut Desk<'_>, caller: Caller<'_>, request: RangeRequest) -> Answer {
     mvcc::request::check_range(&request, desk.state.store().rules())?;
     let info = desk.auth_info(caller.metadata)?.unwrap_or_default();
@@ -54,7 +54,7 @@ pub(super) fn delete_range(
     desk.write(caller, request)
 }
 
-/// T8: what only reads does not enter the log.
+/// A read-only transaction does not enter the log.
 pub(super) fn txn(desk: &mut Desk<'_>, caller: Caller<'_>, txn: TxnRequest) -> Answer {
     mvcc::txn::check(&txn, desk.flags.max_txn_ops as usize, desk.state.store().rules())?;
     if !mvcc::txn::is_read_only(&txn) {
@@ -62,7 +62,7 @@ pub(super) fn txn(desk: &mut Desk<'_>, caller: Caller<'_>, txn: TxnRequest) -> A
         return desk.write_within_quota(caller, request);
     }
     let full = InternalRaftRequest { txn: Some(txn), ..InternalRaftRequest::default() };
-    // 3.5.1 asks the quota before it looks whether a transaction writes.
+    // 3.5.1 checks the quota before it checks whether a transaction writes.
     if is_over_quota(desk.flags, &desk.state, &full) {
         desk.raise_no_space(Some(caller.to))?;
         return Ok(Then::Wait);
@@ -82,8 +82,8 @@ fn compact(desk: &mut Desk<'_>, caller: Caller<'_>, compaction: CompactionReques
     desk.write(caller, request)
 }
 
-/// The permission is looked at here, at the revision it was asked at (Q11); the alarm CORRUPT is
-/// not: it stands before what comes through the log, and reads do not (K3).
+/// Checks permissions at read time, with the auth revision of the request. The CORRUPT alarm is not
+/// checked: it blocks only requests that go through the log, and reads do not.
 pub(super) fn read_range(
     state: &State,
     request: &RangeRequest,

@@ -1,6 +1,6 @@
-//! Lease: granting, revoking and looking at leases (`v3rpc/lease.go`, `etcdserver/v3_server.go`),
-//! and what their primary does for all members: it renews them, ends them, and keeps their
-//! remaining times in the log (`lease/lessor.go`; L4 to L10).
+//! The Lease service: grants, revokes and inspects leases (`v3rpc/lease.go`,
+//! `etcdserver/v3_server.go`). Also the duties of the primary lessor: renewing and expiring leases,
+//! and checkpointing their remaining TTLs to the log (`lease/lessor.go`).
 
 use auth::AuthStore;
 use bytes::Bytes;
@@ -49,7 +49,7 @@ pub(super) fn call(desk: &mut Desk<'_>, caller: Caller<'_>, method: &str, body: 
     }
 }
 
-/// L1: without an id the server picks one.
+/// If the request has no id, the server picks one.
 pub(super) fn grant(
     desk: &mut Desk<'_>,
     caller: Caller<'_>,
@@ -63,13 +63,13 @@ pub(super) fn grant(
     desk.write_within_quota(caller, request)
 }
 
-/// L8: of what this member knows.
+/// Lists the leases in this member's local state.
 fn leases(desk: &Desk<'_>) -> Body {
     let leases = desk.state.lessor().leases().into_iter().map(|id| LeaseStatus { id });
     Body::new(&LeaseLeasesResponse { header: None, leases: leases.collect() })
 }
 
-/// L7, on the leader.
+/// Reports a lease's remaining TTL. Runs on the leader.
 pub(super) fn time_to_live(desk: &Desk<'_>, request: &LeaseTimeToLiveRequest) -> Body {
     let (store, lessor) = (desk.state.store(), desk.state.lessor());
     let mut response = mvcc::request::lease_time_to_live(store, lessor, request, desk.now);
@@ -77,14 +77,14 @@ pub(super) fn time_to_live(desk: &Desk<'_>, request: &LeaseTimeToLiveRequest) ->
     Body::new(&response)
 }
 
-/// Keep-alives of leases that are over, until they are revoked (L6).
+/// Keep-alives for expired leases, which wait until the lease is revoked.
 #[derive(Default)]
 pub(super) struct Renewals {
     waiting: Vec<(i64, To)>,
 }
 
 impl Renewals {
-    /// Renews a lease as its primary; one that is over is answered when it is revoked (L6).
+    /// Renews a lease on the primary. For an expired lease, the response waits for its revocation.
     pub(super) fn renew(&mut self, desk: &mut Desk<'_>, to: To, id: i64) -> Answer {
         match desk.state.renew_lease(id, desk.now)? {
             Renewal::Renewed { ttl_s, clears_checkpoint } => {
@@ -101,12 +101,12 @@ impl Renewals {
         }
     }
 
-    /// A lease is gone: who waited to renew it.
+    /// Returns the keep-alives that were waiting for this lease's revocation.
     pub(super) fn take(&mut self, id: i64) -> Vec<(i64, To)> {
         self.waiting.extract_if(.., |(lease, _)| *lease == id).collect()
     }
 
-    /// This member leads no more: they are to be asked of the next leader.
+    /// Returns all waiting keep-alives after losing leadership, to be sent to the next leader.
     pub(super) fn take_all(&mut self) -> Vec<(i64, To)> {
         std::mem::take(&mut self.waiting)
     }
@@ -116,11 +116,11 @@ impl Renewals {
     }
 }
 
-/// The primary's look at its leases.
+/// The primary's periodic check: revokes expired leases and proposes due checkpoints.
 pub(super) fn look(desk: &mut Desk<'_>) {
     let mut now = desk.now;
     if desk.flags.has_planted(PlantedBug::LeasesByWallClock) {
-        // The lab's clocks begin at midnight: what is more than whole days, somebody has set.
+        // The lab's clocks start at midnight, so any remainder of a day is an injected clock shift.
         now += desk.flags.epoch_us % 86_400_000_000;
     }
     for id in desk.state.expired_leases(now) {
@@ -130,7 +130,6 @@ pub(super) fn look(desk: &mut Desk<'_>) {
         };
         desk.submit_own(Waiter::Nobody, request);
     }
-    // L10.
     if desk.flags.lease_checkpoint {
         let due = desk.state.due_checkpoints(desk.now);
         checkpoint(desk, due);

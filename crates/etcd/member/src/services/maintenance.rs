@@ -43,7 +43,7 @@ pub(super) fn call(
             desk.check_root(caller.metadata)?;
             let written = desk.state.defragment(|index| desk.raft.at(index));
             desk.out.backend(written);
-            // It forgets the header.
+            // etcd omits the header.
             Ok(Then::Answer(Body::with(Header::Missing, &DefragmentResponse::default())))
         }
         method::maintenance::DOWNGRADE => {
@@ -51,7 +51,7 @@ pub(super) fn call(
             versions::downgrade(desk, caller, &decode(body)?)
         }
         method::maintenance::MOVE_LEADER => {
-            // Up to 3.5 anybody may.
+            // Up to 3.5 this needs no permission.
             if desk.flags.profile >= Profile::V3_6 {
                 desk.check_root(caller.metadata)?;
             }
@@ -62,7 +62,7 @@ pub(super) fn call(
     }
 }
 
-/// Since late patches of 3.6 users may look, and root may disarm.
+/// Since late patches of 3.6, listing alarms requires a user, and changing them requires root.
 fn alarm(desk: &mut Desk<'_>, caller: Caller<'_>, request: AlarmRequest) -> Answer {
     match desk.flags.profile {
         // 3.4 does not map auth's errors here either.
@@ -77,7 +77,6 @@ fn alarm(desk: &mut Desk<'_>, caller: Caller<'_>, request: AlarmRequest) -> Answ
     desk.write(caller, InternalRaftRequest { alarm, ..InternalRaftRequest::default() })
 }
 
-/// K5.
 fn status(desk: &Desk<'_>) -> Body {
     let leader = desk.raft.leader().unwrap_or(0);
     let mut errors = Vec::new();
@@ -85,7 +84,7 @@ fn status(desk: &Desk<'_>) -> Body {
         errors.push("etcdserver: no leader".to_string());
     }
     let profile = desk.flags.profile;
-    // gogo's text format has a blank at its end, Go's own of 3.7 has none.
+    // gogo's text format has a trailing space; Go protobuf's, used in 3.7, does not.
     let alarms = desk.state.alarms().texts().into_iter();
     errors.extend(alarms.map(|text| match profile >= Profile::V3_7 {
         true => text.trim_end().to_string(),
@@ -120,7 +119,7 @@ fn status(desk: &Desk<'_>) -> Body {
     Body::new(&response)
 }
 
-/// What 3.3 knows of itself.
+/// The Status response of 3.3, which has fewer fields.
 fn old_status(desk: &Desk<'_>, leader: u64) -> StatusResponse {
     StatusResponse {
         version: desk.flags.version(),
@@ -132,14 +131,13 @@ fn old_status(desk: &Desk<'_>, leader: u64) -> StatusResponse {
     }
 }
 
-/// H2.
 fn hash_kv(desk: &Desk<'_>, request: HashKvRequest) -> Result<Body, Status> {
     let hash = desk.state.store().hash_by_rev(request.revision)?;
     let response = HashKvResponse {
         header: None,
         hash: hash.hash,
         compact_revision: hash.compact_revision,
-        // H2: 3.6 tells it.
+        // Reported since 3.6.
         hash_revision: match desk.flags.profile >= Profile::V3_6 {
             true => hash.hash_revision,
             false => 0,
@@ -148,7 +146,7 @@ fn hash_kv(desk: &Desk<'_>, request: HashKvRequest) -> Result<Body, Status> {
     Ok(Body::new(&response))
 }
 
-/// N1: the file in pieces, each with how much is still to come, and then its SHA-256.
+/// Streams the database in chunks, each with the number of remaining bytes, then its SHA-256.
 pub(super) fn send_database(desk: &mut Desk<'_>, call: CallId) -> Result<(), Status> {
     let file = desk.state.database(|index| desk.raft.at(index));
     let file = file.map_err(|e| Status::new(Code::Internal, e))?;
@@ -172,14 +170,14 @@ fn send_piece(desk: &mut Desk<'_>, call: CallId, remaining_bytes: u64, blob: Byt
     desk.out.message(call, piece.encode_to_vec().into());
 }
 
-/// H4: over the whole backend, but for what differs between members by right.
+/// Hashes the whole backend, except fields that legitimately differ between members.
 fn hash(desk: &Desk<'_>) -> u32 {
     let mut crc = 0;
     desk.state.feed_buckets(|bytes| crc = crc32c::crc32c_append(crc, bytes));
     crc
 }
 
-/// Calls that hand the leadership over (`moveLeader`; X6).
+/// Leadership transfers in progress (`moveLeader`).
 #[derive(Default)]
 pub(super) struct Transfers {
     open: Vec<Transfer>,
@@ -192,7 +190,7 @@ struct Transfer {
 }
 
 impl Transfers {
-    /// Hands over to a voter that is known; the answer comes when it leads.
+    /// Starts a transfer to a known voter; the response is sent once it is the leader.
     fn begin(&mut self, desk: &mut Desk<'_>, to: To, target: u64) -> Answer {
         if !desk.raft.is_leader() {
             return Err(error::not_leader());

@@ -1,14 +1,14 @@
-//! The services room: what clients and other members can ask of a member.
+//! The services layer: the API that a member offers to clients and other members.
 //!
 //! Mirrors `etcdserver/api` (`v3rpc`, `v3lock`, `v3election`, `etcdhttp`, `v2http`), `v3_server.go`
-//! and what `server.go` does beside the log: leases of a leader, versions, automatic compaction,
-//! time-outs. One file is one service. It gets a [`Desk`] and sees nothing else: the state to read,
-//! ways to propose, to wait for a read index and to answer, and the time. What a service has to
-//! remember is its own struct, which no other service touches.
+//! and the background work of `server.go`: lease expiry, version monitoring, automatic compaction
+//! and timeouts. Each file is one service. Its only context is a [`Desk`], through which it reads
+//! the state and the time, proposes, waits for a read index and responds. Each service keeps its
+//! own state in a struct that no other service touches.
 //!
-//! Requests are checked before they enter the log, in etcd's order and with etcd's texts. What a
-//! call comes to is a value ([`Answer`]); [`Services`] alone sends answers on their way, for an
-//! answer to one service may be a question of another ([`To`]).
+//! Requests are validated before they enter the log, in etcd's order and with etcd's messages. A
+//! service returns its result as a value ([`Answer`]). Only [`Services`] delivers results, because
+//! the recipient may be another service ([`To`]).
 //!
 //! Left out: TLS between members.
 
@@ -49,18 +49,18 @@ pub(crate) use quota::is_over_quota;
 pub(crate) use requests::Requests;
 pub(crate) use routes::{Applied, Services};
 
-/// What a service makes of a call.
+/// A service's result for a call.
 type Answer = Result<Then, Status>;
 
 enum Then {
     Answer(Body),
     /// The answer comes later.
     Wait,
-    /// Only the leader can do it: the method, and the request.
+    /// Forward this method and request to the leader.
     AskLeader(&'static str, Bytes),
 }
 
-/// Who calls.
+/// The origin of a call.
 #[derive(Clone, Copy)]
 struct Caller<'a> {
     /// Where the answer goes.

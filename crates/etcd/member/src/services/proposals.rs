@@ -1,8 +1,8 @@
-//! Requests on their way through the log (`processInternalRaftRequestOnce` and `configure` in
+//! Tracks proposals until they are applied (`processInternalRaftRequestOnce` and `configure` in
 //! `etcdserver`, and the wait list of `pkg/wait`).
 //!
-//! Without a leader a request waits unsent (X7); a request that was sent and never comes back is
-//! left to its time-out, since it may still take effect (G2).
+//! Without a leader, a request waits unsent. A request that was sent but not applied is left to
+//! time out rather than retried, since it may still take effect.
 
 use std::collections::BTreeMap;
 
@@ -11,17 +11,17 @@ use proto::etcdserverpb::AuthenticateRequest;
 use crate::conf_change::Change;
 use crate::{CallId, Micros};
 
-/// Where an answer goes.
+/// The recipient of a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum To {
     Call(CallId),
     /// The stream of keep-alives with this number.
     KeepAlive(CallId),
-    /// What a call by HTTP waits for; the rest of it is in [`super::http`].
+    /// An HTTP call; the rest of its state is in [`super::http`].
     Http(CallId),
-    /// The recipe that runs inside this call: it asked by itself.
+    /// The recipe running for this call, which issued the request itself.
     Recipe(CallId),
-    /// A peer that passed on what only the leader can do.
+    /// A peer that forwarded a request to the leader.
     Peer {
         peer: u64,
         number: u64,
@@ -29,7 +29,7 @@ pub(super) enum To {
 }
 
 impl To {
-    /// The client's call that it is for; a peer has its own.
+    /// The client call that it belongs to; `None` for a peer.
     pub(super) fn call(self) -> Option<CallId> {
         match self {
             To::Call(call) | To::KeepAlive(call) | To::Recipe(call) | To::Http(call) => Some(call),
@@ -38,23 +38,23 @@ impl To {
     }
 }
 
-/// Who waits for a request to be applied.
+/// The party waiting for a request to be applied.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Waiter {
     Client(To),
-    /// A login: its password was checked at this auth revision (A5).
+    /// A login whose password was checked at this auth revision.
     Login {
         to: To,
         request: AuthenticateRequest,
         auth_revision: u64,
     },
-    /// A client whose request met a full database: it is told when the alarm is up (K1).
+    /// A client whose request exceeded the quota; it gets the error once the alarm is applied.
     NoSpace(To),
     /// A downgrade, answered with the cluster's version.
     Downgrade(To),
-    /// This member's own name.
+    /// The publication of this member's name and client URLs.
     Publish,
-    /// The cluster's bookkeeping.
+    /// An internal request with no response.
     Nobody,
 }
 
@@ -73,16 +73,16 @@ impl Waiter {
 struct Pending {
     waiter: Waiter,
     start_us: Micros,
-    /// Membership changes have no time-out at the server.
+    /// Membership changes have no server-side timeout.
     expires: bool,
 }
 
-/// Why a request's time ran out.
+/// A request that timed out.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Expired {
     pub(super) waiter: Waiter,
     pub(super) start_us: Micros,
-    /// It never left: there was no leader to send it to.
+    /// It was never sent because there was no leader.
     pub(super) unsent: bool,
 }
 
@@ -99,13 +99,13 @@ impl Proposals {
         self.unsent.push((id, data));
     }
 
-    /// A membership change: an entry of its own.
+    /// Adds a membership change, which is proposed as a separate entry.
     pub(super) fn add_change(&mut self, waiter: Waiter, change: Change, now: Micros) {
         self.pending.insert(change.id, Pending { waiter, start_us: now, expires: false });
         self.unsent_changes.push(change);
     }
 
-    /// How many wait for their entry.
+    /// The number of requests waiting to be applied.
     pub(super) fn pending(&self) -> usize {
         self.pending.len()
     }
@@ -114,8 +114,8 @@ impl Proposals {
         !self.unsent.is_empty() || !self.unsent_changes.is_empty()
     }
 
-    /// Everything that waits to be proposed, in order. Requests that nobody waits for any more are
-    /// left out: they never reached the log.
+    /// Takes all unsent requests, in order. Cancelled and expired ones are dropped and never reach
+    /// the log.
     pub(crate) fn take_unsent(&mut self) -> Vec<(u64, Vec<u8>)> {
         let unsent = std::mem::take(&mut self.unsent);
         unsent.into_iter().filter(|(id, _)| self.pending.contains_key(id)).collect()
@@ -126,7 +126,7 @@ impl Proposals {
         unsent.into_iter().filter(|change| self.pending.contains_key(&change.id)).collect()
     }
 
-    /// Raft did not take them: they stay for the next try.
+    /// Requeues requests that raft dropped.
     pub(crate) fn put_back(&mut self, unsent: Vec<(u64, Vec<u8>)>) {
         let newer = std::mem::replace(&mut self.unsent, unsent);
         self.unsent.extend(newer);
@@ -137,7 +137,7 @@ impl Proposals {
         self.unsent_changes.extend(newer);
     }
 
-    /// The request with this id was applied: whoever waited for it here.
+    /// Removes and returns the local waiter of an applied request, if any.
     pub(super) fn applied(&mut self, id: u64) -> Option<Waiter> {
         self.pending.remove(&id).map(|pending| pending.waiter)
     }
@@ -146,10 +146,10 @@ impl Proposals {
         self.pending.retain(|_, pending| pending.waiter.call() != Some(call));
     }
 
-    /// Those that have waited for so long.
+    /// Removes and returns the requests that have timed out.
     pub(super) fn expired(&mut self, now: Micros, timeout_us: Micros) -> Vec<Expired> {
         let is_over = |pending: &Pending| pending.expires && pending.start_us + timeout_us <= now;
-        // Mostly none is: then nothing is searched.
+        // Fast path: usually none has expired.
         if !self.pending.values().any(is_over) {
             return Vec::new();
         }

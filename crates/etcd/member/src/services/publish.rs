@@ -1,5 +1,5 @@
-//! The member's own name on its way to the log (M5; `publish` and, since 3.6, `publishV3` in
-//! `etcdserver/server.go`).
+//! Publishes the member's name and client URLs through the log (`publish` and, since 3.6,
+//! `publishV3` in `etcdserver/server.go`).
 
 use proto::Profile;
 use proto::etcdserverpb::InternalRaftRequest;
@@ -9,7 +9,7 @@ use super::desk::Desk;
 use super::proposals::Waiter;
 use crate::state;
 
-/// How far this process has come with it.
+/// The progress of the publication in this process.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum Publication {
     #[default]
@@ -19,7 +19,7 @@ pub(super) enum Publication {
 }
 
 impl Publication {
-    /// Tells the cluster this member's name and client URLs, once it has a leader.
+    /// Proposes this member's name and client URLs once it has a leader.
     pub(super) fn advance(&mut self, desk: &mut Desk<'_>) {
         if *self != Publication::Due || desk.raft.leader().is_none() {
             return;

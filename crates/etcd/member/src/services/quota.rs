@@ -1,5 +1,5 @@
-//! The space quota (`etcdserver/quota.go`; K1). It depends on how long a member's own file is, so it
-//! changes answers alone, and no state.
+//! The space quota (`etcdserver/quota.go`). It depends on the size of the member's own file, so it
+//! affects only responses, never the replicated state.
 
 use proto::Profile;
 use proto::etcdserverpb::InternalRaftRequest;
@@ -7,8 +7,8 @@ use proto::etcdserverpb::InternalRaftRequest;
 use crate::MemberConfig;
 use crate::state::State;
 
-/// Whether a request wants more space than there is. What writes nothing always has space;
-/// 3.5.1 forgot that exception.
+/// Whether a request would exceed the quota. A request that writes nothing always passes, except in
+/// 3.5.1, which lacks that exception.
 pub(crate) fn is_over_quota(
     flags: &MemberConfig,
     state: &State,

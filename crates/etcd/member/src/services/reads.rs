@@ -1,8 +1,8 @@
-//! Linearizable reads: one ReadIndex round for all that wait (X4; `linearizableReadLoop` in
+//! Linearizable reads: one ReadIndex round serves all waiting reads (`linearizableReadLoop` in
 //! `etcdserver/v3_server.go`).
 //!
-//! raft-rs drops a ReadIndex that reaches a leader before its first commit of the term, and any
-//! that meets no leader: the round is asked again every 500 ms, as etcd does.
+//! raft-rs drops a ReadIndex if there is no leader or the leader has not committed an entry in its
+//! term, so the round is retried every 500 ms, as in etcd.
 
 use std::collections::VecDeque;
 
@@ -19,13 +19,13 @@ pub(super) struct Read {
     pub(super) deadline_us: Micros,
 }
 
-/// What is read then.
+/// The read to perform once the read index is applied.
 pub(super) enum What {
     Range(RangeRequest, AuthInfo),
-    /// A transaction of ranges alone (T8).
+    /// A read-only transaction.
     Txn(TxnRequest, AuthInfo),
     MemberList,
-    /// The password, before a login is proposed (A5).
+    /// A password check, before the login is proposed.
     Password(AuthenticateRequest),
 }
 
@@ -48,7 +48,7 @@ impl Reads {
         self.waiting.push(read);
     }
 
-    /// The context to ask raft with, if a round is to start or to be asked again.
+    /// The context for a ReadIndex request, if a round is due to start or be retried.
     pub(super) fn next_round(&mut self, now: Micros, fresh: impl FnOnce() -> u64) -> Option<u64> {
         if let Some(round) = &mut self.round {
             if now < round.asked_us + limits::READ_INDEX_RETRY_US {
@@ -83,7 +83,7 @@ impl Reads {
         ready
     }
 
-    /// Reads of the round that is on, which end with `leader changed`.
+    /// Takes the reads of the current round, which fail with `leader changed`.
     pub(super) fn leader_changed(&mut self) -> Vec<Read> {
         self.round.take().map(|round| round.reads).unwrap_or_default()
     }

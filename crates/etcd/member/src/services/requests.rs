@@ -1,5 +1,5 @@
-//! What is on its way: proposals, and reads that wait for their index. Services put things in; the
-//! member hands them to consensus, and back comes what became of them.
+//! In-flight proposals and reads. Services add them; the member passes them to consensus and
+//! reports the results back.
 
 use super::ids::Ids;
 use super::proposals::Proposals;
@@ -10,7 +10,7 @@ pub(crate) struct Requests {
     pub(super) ids: Ids,
     pub(crate) proposals: Proposals,
     pub(super) reads: Reads,
-    /// Who is to lead from now on.
+    /// The target of a requested leadership transfer.
     successor: Option<u64>,
 }
 
@@ -24,7 +24,7 @@ impl Requests {
         }
     }
 
-    /// The context to ask raft with, if a round of reads is to start or to be asked again.
+    /// The context for a ReadIndex request, if a round is due to start or be retried.
     pub(crate) fn next_read_round(&mut self, now: Micros) -> Option<u64> {
         let ids = &mut self.ids;
         self.reads.next_round(now, || ids.draw_bits())
@@ -44,7 +44,7 @@ impl Requests {
         self.successor.take()
     }
 
-    /// Nobody waits for what this call asked.
+    /// Drops the reads and proposals of a cancelled call.
     pub(super) fn cancel(&mut self, call: CallId) {
         self.reads.cancel(call);
         self.proposals.cancel(call);

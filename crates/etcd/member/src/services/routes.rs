@@ -1,4 +1,4 @@
-//! Where calls and answers go: the one place that knows all services.
+//! Routes calls and responses. This is the only module that knows all services.
 
 use bytes::Bytes;
 use prost::Message as _;
@@ -31,9 +31,9 @@ use crate::peer_message::PeerMessage;
 use crate::state::{self, Outcome};
 use crate::{CallId, MemberConfig, Micros, limits};
 
-/// All services of a running member, with what each has to remember.
+/// All services of a running member, with their state.
 pub(crate) struct Services {
-    /// What it listens for clients with, at `https`.
+    /// The TLS state of the client listener, for `https`.
     tls: Option<Box<Tls>>,
     pub(super) watch: Watch,
     pub(super) recipes: Recipes,
@@ -44,23 +44,23 @@ pub(crate) struct Services {
     compactor: Compactor,
     versions: Versions,
     publication: Publication,
-    /// It watches over the leases.
+    /// This member is the primary lessor.
     leads: bool,
 }
 
-/// What an entry of v3's came to, for whoever waits for it.
+/// The result of an applied v3 entry.
 pub(crate) struct Applied {
     pub(crate) outcome: Outcome,
-    /// It was done, but this member's database is full.
+    /// The request was applied, but this member's database is full.
     pub(crate) is_full: bool,
-    /// An earlier process of this member did it before: what is done once is not done again.
+    /// The entry is replayed after a restart, so its one-time effects are not repeated.
     pub(crate) is_replayed: bool,
 }
 
-/// What clients say.
+/// Client requests.
 impl Services {
     /// # Errors
-    /// Certificates that do not hold together.
+    /// The TLS certificates or key are invalid.
     pub(crate) fn new(flags: &MemberConfig, now: Micros) -> Result<Services, String> {
         Ok(Services {
             tls: Tls::new(flags, now)?.map(Box::new),
@@ -88,8 +88,8 @@ impl Services {
         tls::handshake(&mut self.tls, desk, call, method, request);
     }
 
-    /// What is known of whoever calls by the connection that the call came on; `None` if there is
-    /// no such connection, which has been answered then.
+    /// Adds the connection's identity to a call's metadata. Returns `None`, after failing the call,
+    /// if the connection does not exist.
     pub(crate) fn on_connection(
         &self,
         desk: &mut Desk<'_>,
@@ -116,7 +116,7 @@ impl Services {
         self.deliver(desk, To::Call(call), answer);
     }
 
-    /// A call to the service that its method names.
+    /// Dispatches a call to the service that its method names.
     pub(super) fn dispatch(
         &mut self,
         desk: &mut Desk<'_>,
@@ -152,8 +152,8 @@ impl Services {
         self.recipes.cancel(desk, &mut self.watch, call);
     }
 
-    /// What the watch hub has to say, with this member's name on it (W7). Whether recipes have
-    /// asked something since the last time: their questions belong to the same turn.
+    /// Sends the watch hub's pending responses with this member's header. Returns whether recipes
+    /// have issued new requests, which must be handled in the same turn.
     pub(crate) fn send_watch_responses(&mut self, desk: &mut Desk<'_>) -> bool {
         for (call, mut response) in self.watch.take() {
             if self.recipes.is_open(call) {
@@ -168,9 +168,9 @@ impl Services {
     }
 }
 
-/// What raft and the log say.
+/// Ticks, and events from raft and the log.
 impl Services {
-    /// Everybody's time goes on.
+    /// Advances all services by one tick.
     pub(crate) fn tick(&mut self, desk: &mut Desk<'_>, ticks: u64) {
         self.expire(desk);
         self.ask_again(desk);
@@ -196,12 +196,12 @@ impl Services {
         self.watch.sync(desk);
     }
 
-    /// What a leader does by itself.
+    /// The leader's periodic work.
     fn lead_on(&mut self, desk: &mut Desk<'_>, ticks: u64) {
         if ticks.is_multiple_of(limits::LEASE_CHECK_TICKS) {
             lease::look(desk);
         }
-        // V7: the leader says what time it is, so that all members end the same keys.
+        // The leader proposes its time, so that all members expire the same v2 keys.
         if ticks.is_multiple_of(limits::V2_SYNC_TICKS) && desk.state.v2().has_ttl_keys() {
             let time = desk.unix_ns();
             let request = Request { method: "SYNC".into(), time, ..Request::default() };
@@ -212,7 +212,7 @@ impl Services {
         }
     }
 
-    /// Requests and reads whose time at the server is up.
+    /// Fails proposals and reads that have reached the server's timeout.
     fn expire(&mut self, desk: &mut Desk<'_>) {
         for expired in desk.requests.proposals.expired(desk.now, desk.flags.request_timeout_us()) {
             let status = timeouts::status(desk, &expired);
@@ -232,23 +232,23 @@ impl Services {
         }
     }
 
-    /// The end of a turn is near: what a new member has to say by itself.
+    /// Called at the end of each turn: publishes the member's attributes if still due.
     pub(crate) fn publish(&mut self, desk: &mut Desk<'_>) {
-        // One that has joined learns of the version before its files say where they stand.
+        // A joining member waits for the cluster version before it sets its storage version.
         if desk.flags.join.is_none() {
             desk.state.follow_cluster_version();
         }
         self.publication.advance(desk);
     }
 
-    /// Another leader was elected: reads that were asked of the one before will not be answered.
+    /// A new leader was elected: fails the reads that were sent to the previous one.
     pub(crate) fn leader_elected(&mut self, desk: &mut Desk<'_>) {
         for read in desk.requests.reads.leader_changed() {
             self.answer(desk, read.to, 0, Err(error::leader_changed()));
         }
     }
 
-    /// The role may have changed: whoever leads watches over the leases (L4, L5).
+    /// The role may have changed: promotes or demotes the lessor, whose primary is the leader.
     pub(crate) fn role_changed(&mut self, desk: &mut Desk<'_>) {
         let leads = desk.raft.is_leader();
         if leads == self.leads {
@@ -259,7 +259,7 @@ impl Services {
             return desk.state.promote_lessor(desk.now, desk.flags.election_timeout_us());
         }
         desk.state.demote_lessor();
-        // They are asked of the next leader.
+        // Waiting renewals go to the next leader.
         for (id, to) in self.renewals.take_all() {
             match to {
                 To::Peer { .. } => self.answer(desk, to, 0, Err(error::not_leader())),
@@ -275,7 +275,7 @@ impl Services {
         }
     }
 
-    /// Everything up to some entry is applied: reads that waited for it.
+    /// Answers the reads whose read index is now applied.
     pub(crate) fn answer_reads(&mut self, desk: &mut Desk<'_>) {
         for Read { to, what, .. } in desk.requests.reads.ready(desk.state.applied()) {
             let answer = match what {
@@ -292,7 +292,7 @@ impl Services {
         }
     }
 
-    /// A request of v3's was applied.
+    /// Handles an applied v3 request.
     pub(crate) fn applied(
         &mut self,
         desk: &mut Desk<'_>,
@@ -347,8 +347,8 @@ impl Services {
         }
     }
 
-    /// Done, but there was no space: the alarm first, then the answer (K1). Every member raises its
-    /// own.
+    /// The request was applied but exceeded the quota: raises the alarm, then responds. Each member
+    /// raises its own alarm.
     fn applied_without_space(&mut self, desk: &mut Desk<'_>, waiter: Option<Waiter>) {
         let to = match waiter {
             Some(Waiter::Client(to)) => Some(to),
@@ -361,7 +361,7 @@ impl Services {
         }
     }
 
-    /// A request of v2's was applied.
+    /// Handles an applied v2 request.
     pub(crate) fn applied_v2(
         &mut self,
         desk: &mut Desk<'_>,
@@ -378,7 +378,7 @@ impl Services {
         }
     }
 
-    /// A membership change was taken in, or refused.
+    /// Handles a membership change that was applied or rejected.
     pub(crate) fn changed(
         &mut self,
         desk: &mut Desk<'_>,
@@ -386,7 +386,7 @@ impl Services {
         checked: Result<(), Status>,
     ) {
         self.http.tell_watchers(desk);
-        // The first members' changes are nobody's.
+        // Bootstrap changes have no waiter.
         if change.id == 0 {
             return;
         }
@@ -397,14 +397,14 @@ impl Services {
     }
 }
 
-/// What other members say.
+/// Messages from peers.
 impl Services {
     /// A peer runs this release.
     pub(crate) fn peer_version(&mut self, peer: u64, version: &str) {
         self.versions.told(peer, version);
     }
 
-    /// Another member has this done by the leader.
+    /// Handles a request that a peer forwarded to the leader.
     pub(crate) fn peer_asks(
         &mut self,
         desk: &mut Desk<'_>,
@@ -416,7 +416,7 @@ impl Services {
         if desk.raft.is_leader() {
             return self.lead(desk, to, method, body);
         }
-        // The asker's leader is not one any more: it will hear of the next.
+        // This member is no longer the leader; the peer will retry with the next one.
         self.answer(desk, to, 0, Err(error::not_leader()));
     }
 
@@ -432,7 +432,7 @@ impl Services {
         }
     }
 
-    /// Asks are sent again when the leader has changed, and given up when their time is over.
+    /// Resends forwarded requests after a leader change, and fails those that have timed out.
     fn ask_again(&mut self, desk: &mut Desk<'_>) {
         for ask in self.forwards.take_over(desk.now) {
             self.answer(desk, ask.to, 0, Err(error::timeout()));
@@ -448,7 +448,7 @@ impl Services {
         }
     }
 
-    /// What the leader does for everybody.
+    /// Serves a request that only the leader can handle.
     fn lead(&mut self, desk: &mut Desk<'_>, to: To, method: &str, body: &[u8]) {
         let answer = match method {
             method::lease::LEASE_KEEP_ALIVE => LeaseKeepAliveRequest::decode(body)
@@ -466,7 +466,7 @@ impl Services {
     }
 }
 
-/// Where answers go.
+/// Delivery of responses.
 impl Services {
     pub(super) fn deliver(&mut self, desk: &mut Desk<'_>, to: To, answer: Answer) {
         match answer {
@@ -480,7 +480,7 @@ impl Services {
         }
     }
 
-    /// Whoever asked hears how it went.
+    /// Sends a result to its recipient.
     fn answer(&mut self, desk: &mut Desk<'_>, to: To, index: u64, result: Result<Body, Status>) {
         match to {
             To::Call(call) => {
@@ -498,14 +498,14 @@ impl Services {
         }
     }
 
-    /// Has a lease renewed by whoever leads.
+    /// Asks the leader to renew a lease.
     pub(super) fn renew(&mut self, desk: &mut Desk<'_>, to: To, id: i64) {
         let body = LeaseKeepAliveRequest { id }.encode_to_vec().into();
         self.deliver(desk, to, Ok(Then::AskLeader(method::lease::LEASE_KEEP_ALIVE, body)));
     }
 }
 
-/// What stands before every service: gRPC's size limit, then etcd's interceptors.
+/// The checks before every service: gRPC's size limit, then etcd's interceptors.
 fn admit(
     desk: &Desk<'_>,
     method: &str,
@@ -527,7 +527,7 @@ fn admit(
     Ok(())
 }
 
-/// M7: Status, and ranges that ask nobody else.
+/// A learner serves only Status and serializable ranges.
 fn is_for_learners(method: &str, request: &Bytes) -> bool {
     match method {
         method::maintenance::STATUS => true,

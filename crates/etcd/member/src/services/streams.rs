@@ -1,7 +1,7 @@
-//! Open streams: watches, keep-alives, an election's leaders, the database, and what HTTP sends in
-//! pieces (`api/v3rpc/watch.go`, `api/v3rpc/lease.go`).
+//! Open streams: watches, keep-alives, election observers, snapshots and streamed HTTP responses
+//! (`api/v3rpc/watch.go`, `api/v3rpc/lease.go`).
 //!
-//! Messages of one keep-alive stream are worked off one after the other, as etcd's handler does.
+//! The messages of one keep-alive stream are processed sequentially, as in etcd's handler.
 
 use std::collections::VecDeque;
 
@@ -41,7 +41,7 @@ impl Services {
         if let Kind::Http { .. } = kind {
             return desk.clients.streams.insert(call, metadata, kind);
         }
-        // M7: a learner gives its database away, since 3.5.
+        // Since 3.5 a learner serves Snapshot.
         let gives = matches!(kind, Kind::Snapshot) && desk.flags.profile >= Profile::V3_5;
         if desk.is_learner() && !gives {
             return desk.reply(call, Err(desk.not_for_learners()));
@@ -114,8 +114,8 @@ impl Services {
         }
     }
 
-    /// A renewal came back: an unknown lease is one with a TTL of 0 (L6), any other error ends the
-    /// stream.
+    /// Handles the result of a renewal. An unknown lease is reported with a TTL of 0; any other
+    /// error ends the stream.
     pub(super) fn keep_alive_answered(
         &mut self,
         desk: &mut Desk<'_>,
@@ -140,7 +140,8 @@ impl Services {
         self.renew_next(desk, call);
     }
 
-    /// The client has said all it will: a watch ends, keep-alives are answered first.
+    /// The client closed its side of the stream. A watch ends; pending keep-alives are answered
+    /// first.
     pub(crate) fn close_send(&mut self, desk: &mut Desk<'_>, call: CallId) {
         let Some(stream) = desk.clients.streams.get_mut(call) else { return };
         let result = match &mut stream.kind {

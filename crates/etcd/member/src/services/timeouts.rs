@@ -1,4 +1,4 @@
-//! Which time-out it is when a request's time at the server is up (X5; `parseProposeCtxErr` in
+//! Selects the error for a request that timed out at the server (`parseProposeCtxErr` in
 //! `etcdserver/server.go`).
 
 use proto::{Code, Status, error};

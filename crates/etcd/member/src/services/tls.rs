@@ -1,11 +1,11 @@
-//! The listener for clients at `https` (`pkg/transport/listener.go`, `listener_tls.go`): handshakes,
-//! and who stands behind each session.
+//! The `https` client listener (`pkg/transport/listener.go`, `listener_tls.go`): handshakes and the
+//! identity of each session.
 //!
-//! A client with a certificate proves that it has the key (`pki::handshake`); only then its common name
-//! is put into the metadata of its calls. Sessions end with the process, or when so many others came
-//! after them that a real member would long have run out of descriptors; a call on one that is over
-//! finds its connection closed, and the client connects again. Left out: TLS between members,
-//! revocation lists, and reading the files again for each connection.
+//! A client's common name is added to the metadata of its calls only after it has proved that it
+//! holds the certificate's key (`pki::handshake`). Sessions end with the process, or after so many
+//! newer ones that a real member would have run out of file descriptors. A call on an ended session
+//! finds its connection closed, and the client reconnects. Left out: TLS between members,
+//! revocation lists, and rereading the files for each connection.
 
 use bytes::Bytes;
 use pki::handshake::ServerConfig;
@@ -19,7 +19,7 @@ use super::desk::Desk;
 use crate::chance::{Purpose, draw};
 use crate::{CallId, MemberConfig, Micros};
 
-/// What a member needs to listen with TLS.
+/// The state of a TLS listener.
 pub(super) struct Tls {
     /// The common name of a client that showed a certificate.
     sessions: Sessions<Option<String>>,
@@ -27,7 +27,7 @@ pub(super) struct Tls {
 }
 
 impl Tls {
-    /// Loads the files of the configuration. The error is of a file that does not hold together.
+    /// Loads the configured certificates and key; fails if one is invalid.
     pub(super) fn new(config: &MemberConfig, now: Micros) -> Result<Option<Tls>, String> {
         let Some(info) = &config.client_tls else { return Ok(None) };
         let key_pair = KeyPair::parse(&info.cert, &info.key).map_err(|e| e.to_string())?;
@@ -36,7 +36,8 @@ impl Tls {
         let asks = info.trusted_ca.is_some() || config.client_cert_auth;
         let config = ServerConfig { key_pair, client_roots: asks.then_some(roots) };
         let allowed_hostname = info.allowed_hostname.clone();
-        // No process has made a session in each microsecond of its life.
+        // Numbering from the current time avoids earlier processes' ids: none opens a session every
+        // microsecond.
         Ok(Some(Tls { sessions: Sessions::new(config, now + 1), allowed_hostname }))
     }
 
@@ -47,7 +48,7 @@ impl Tls {
         })
     }
 
-    /// The session is open, or over: whoever failed must begin anew.
+    /// Completes the handshake. On failure the session ends and the client must start again.
     fn finished(&mut self, finished: &ClientFinished, now_s: i64) -> Result<(), Status> {
         let transcript = self.sessions.greeted(finished.session).ok_or_else(closed)?;
         let (chain, signature) = (&finished.certificates, &finished.signature);
@@ -89,8 +90,8 @@ pub(super) fn handshake(
     desk.reply(call, result);
 }
 
-/// What is known of whoever calls by the connection that the call came on; `None` if the listener
-/// takes no such connection, which has been answered then.
+/// Adds the connection's identity to a call's metadata. Returns `None`, after failing the call, if
+/// the listener does not accept the connection.
 pub(super) fn on_connection(
     tls: &Option<Box<Tls>>,
     desk: &mut Desk<'_>,
@@ -98,7 +99,7 @@ pub(super) fn on_connection(
     metadata: Metadata,
 ) -> Option<Metadata> {
     let name = match (tls, metadata.tls_session) {
-        // There it speaks no TLS, and says no secrets.
+        // The metrics listener uses no TLS and serves nothing confidential.
         _ if metadata.at_metrics => return Some(metadata),
         (None, None) => return Some(metadata),
         (Some(tls), Some(session)) => tls.sessions.who(session).cloned(),

@@ -1,10 +1,10 @@
-//! Versions: what each member runs, what the cluster therefore is, and downgrades
-//! (`monitorVersions` and `downgrade` in `etcdserver`; etcd-semantics, section 17).
+//! Member versions, the cluster version and downgrades (`monitorVersions` and `downgrade` in
+//! `etcdserver`).
 //!
-//! Members tell each other their release over the peers' links, which etcd asks for by HTTP. The
-//! leader sets the cluster's version to the least of them, as a minor version, and raises it later. It
-//! goes back only for a downgrade, and then at once, before the members do; the files of each member
-//! follow it, which is the sign that the member may be replaced by an older one.
+//! Members send their version over the peer links; etcd fetches it by HTTP. The leader sets the
+//! cluster version to the lowest member's minor version, and raises it as members are upgraded. It
+//! is lowered only for a downgrade, before the members are replaced. Each member's storage version
+//! follows it, which signals that the member may be replaced by an older release.
 
 use std::collections::BTreeMap;
 
@@ -24,22 +24,22 @@ use crate::version::Version;
 /// `MinClusterVersion`.
 const FIRST_CLUSTER_VERSION: &str = "3.0.0";
 
-/// What the members have told.
+/// The versions that members have reported.
 #[derive(Default)]
 pub(super) struct Versions {
     by_member: BTreeMap<u64, Version>,
 }
 
 impl Versions {
-    /// A peer said what it runs.
+    /// Records a peer's version.
     pub(super) fn told(&mut self, peer: u64, text: &str) {
         if let Some(version) = Version::parse(text) {
             self.by_member.insert(peer, version);
         }
     }
 
-    /// The leader's look at the cluster's version: every five seconds, and when the first entry of its
-    /// term is applied.
+    /// The leader's check of the cluster version: every five seconds, and when the first entry of
+    /// its term is applied.
     pub(super) fn monitor(&self, desk: &mut Desk<'_>) {
         let own = own_version(desk.flags);
         let membership = desk.state.membership();
@@ -47,7 +47,8 @@ impl Versions {
             id if id == desk.member_id => Some(own),
             id => self.by_member.get(&id).copied(),
         });
-        // One that never said anything may be of any version: then a new cluster is of the first.
+        // A member that has not reported may run any version; a new cluster then starts at the
+        // minimum.
         let least = all.min().flatten().map(Version::minor_only);
         let target = membership.downgrade().and_then(Version::parse).map(Version::minor_only);
         let current = membership.cluster_version().and_then(Version::parse);
@@ -71,7 +72,7 @@ impl Versions {
     }
 }
 
-/// Up to 3.5 it is a key of v2's.
+/// Up to 3.5 the cluster version is a v2 key.
 fn set_cluster_version(desk: &mut Desk<'_>, ver: String) {
     if desk.flags.profile < Profile::V3_6 {
         return desk.submit_v2(Waiter::Nobody, state::set_cluster_version(&ver));
@@ -117,7 +118,7 @@ pub(super) fn downgrade(
             Ok(Then::Wait)
         }
         Ok(DowngradeAction::Cancel) => {
-            // From 3.6 on it is fine if there is none.
+            // Since 3.6, cancelling succeeds even if no downgrade is in progress.
             if desk.flags.profile < Profile::V3_6 && desk.state.membership().downgrade().is_none() {
                 return Err(error::no_inflight_downgrade());
             }

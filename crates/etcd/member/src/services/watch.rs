@@ -1,7 +1,8 @@
-//! Watch (`api/v3rpc/watch.go`): what a stream's messages ask of the hub, and what the hub says in
-//! answer.
+//! The Watch service (`api/v3rpc/watch.go`): passes stream requests to the watch hub and collects
+//! its responses.
 //!
-//! Responses leave at the end of the turn that made them. Nobody waits for a slow reader here.
+//! Responses are sent at the end of the turn that produced them. There is no backpressure from slow
+//! readers.
 
 use bytes::Bytes;
 use mvcc::{Change, WatchHub, WatchOptions};
@@ -24,7 +25,6 @@ impl Watch {
         let hub = WatchHub::new(WatchOptions {
             progress_interval_us: flags.watch_progress_interval_us,
             max_request_bytes: u64::from(flags.max_request_bytes),
-            // W2, W12.
             progress_when_synced: flags.profile >= Profile::V3_6,
             refuse_negative_start: flags.profile >= Profile::V3_6,
             ..WatchOptions::default()
@@ -33,7 +33,7 @@ impl Watch {
     }
 
     pub(super) fn open(&mut self, desk: &mut Desk<'_>, call: CallId) {
-        // etcd draws up to a tenth of the interval for each stream (W12).
+        // etcd adds a random jitter of up to a tenth of the interval to each stream.
         let most_us = desk.flags.watch_progress_interval_us / 10;
         let jitter_us = desk.requests.ids.draw_bits() % (most_us + 1);
         self.hub.open(call, jitter_us, desk.now);
@@ -59,13 +59,13 @@ impl Watch {
                 self.hub.cancel(desk.state.store(), call, cancel.watch_id);
             }
             Some(RequestUnion::ProgressRequest(_)) => self.hub.progress(desk.state.store(), call),
-            // etcd ignores what it does not know here.
+            // etcd ignores unknown request types.
             None => {}
         }
         Ok(())
     }
 
-    /// The one watch of a recipe, in the place of the one before.
+    /// Replaces a recipe's single watch.
     pub(super) fn replace(
         &mut self,
         desk: &mut Desk<'_>,
@@ -100,12 +100,12 @@ impl Watch {
     }
 }
 
-/// W16: why this client may not watch that, in full words.
+/// The full error text if this client may not watch the range.
 fn denied(desk: &mut Desk<'_>, metadata: &Metadata, create: &WatchCreateRequest) -> Option<String> {
     if !desk.state.auth().is_enabled() {
         return None;
     }
-    // An empty key means the first there can be (W1).
+    // An empty key means the smallest possible key.
     let key: &[u8] = if create.key.is_empty() { &[0] } else { &create.key };
     let result = desk.auth_info(metadata).and_then(|info| {
         let info = info.unwrap_or_default();

@@ -1,4 +1,4 @@
-//! Raised alarms, cluster wide (K2 to K4; `etcdserver/api/v3alarm`).
+//! The cluster's active alarms (`etcdserver/api/v3alarm`).
 
 use std::collections::BTreeSet;
 
@@ -13,7 +13,7 @@ pub(crate) struct Alarms {
 }
 
 impl Alarms {
-    /// Whether anybody has raised it.
+    /// Whether any member has raised this alarm.
     pub(crate) fn is_raised(&self, kind: AlarmType) -> bool {
         self.get(kind as i32).next().is_some()
     }
@@ -25,13 +25,13 @@ impl Alarms {
         wanted.map(|(alarm, member_id)| AlarmMember { member_id: *member_id, alarm: *alarm })
     }
 
-    /// Applies a request. An alarm that is not raised cannot be cleared: the answer is empty (K4).
+    /// Applies a request. Clearing an alarm that is not active returns an empty response.
     pub(super) fn apply(&mut self, request: &AlarmRequest) -> AlarmResponse {
         let key = (request.alarm, request.member_id);
         let one = AlarmMember { member_id: request.member_id, alarm: request.alarm };
         let alarms = match AlarmAction::try_from(request.action) {
             Ok(AlarmAction::Get) => self.get(request.alarm).collect(),
-            // `NONE` is a question, not an alarm: etcd files it away and never acts on it.
+            // `NONE` is only a query filter, but etcd stores it if activated and never acts on it.
             Ok(AlarmAction::Activate) => {
                 self.raised.insert(key);
                 vec![one]
@@ -42,7 +42,7 @@ impl Alarms {
         AlarmResponse { header: None, alarms }
     }
 
-    /// Each alarm as Status shows it: its protobuf text, blank at the end (K5).
+    /// Each alarm as Status shows it: its protobuf text, with a trailing space.
     pub(crate) fn texts(&self) -> Vec<String> {
         self.get(0)
             .map(|alarm| {

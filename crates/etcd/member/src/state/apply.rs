@@ -1,10 +1,10 @@
-//! The state machine: what a committed request does (`applyEntryNormal` in `etcdserver/server.go`,
-//! the appliers of `etcdserver/apply.go` and `apply_auth.go`).
+//! Applies committed v3 requests to the state machine (`applyEntryNormal` in
+//! `etcdserver/server.go`, the appliers of `etcdserver/apply.go` and `apply_auth.go`).
 //!
-//! Applying is deterministic: an error here is the same error on every member, so it is an answer,
-//! never a reason to stop. The one exception is etcd's own: whether the quota is exceeded depends on
-//! the size of a member's file, but that changes the answer alone, not the state (K1). An entry that
-//! cannot be decoded is a reason to stop: this member's log is not the cluster's.
+//! Applying is deterministic: an error here is the same on every member, so it is a response and
+//! never fatal. The one exception, as in etcd, is the quota, which depends on the size of the
+//! member's file but affects only the response. An undecodable entry is fatal, because this
+//! member's log then does not match the cluster's.
 
 use auth::AuthInfo;
 use mvcc::Change;
@@ -18,19 +18,19 @@ use super::State;
 use crate::Micros;
 use crate::body::{Body, Header, body_of};
 
-/// What an applied request comes to.
+/// The result of an applied request.
 #[derive(Debug)]
 pub(crate) struct Outcome {
     pub(crate) reply: Result<Body, Status>,
-    /// What watchers get.
+    /// The events for watchers.
     pub(crate) changes: Vec<Change>,
-    /// It was turned away before the store saw it.
+    /// The request was rejected before it reached the store.
     pub(crate) refused: bool,
 }
 
 impl State {
-    /// Applies one request of v3's. None when the backend had it already at the start: then only
-    /// what the members agree on beside the backend is done.
+    /// Applies one v3 request. Returns `None` if the backend already contained it at startup; then
+    /// only the state outside the backend is updated.
     pub(crate) fn apply(
         &mut self,
         request: &InternalRaftRequest,
@@ -49,7 +49,7 @@ impl State {
         Some(Outcome { reply, changes, refused: false })
     }
 
-    /// Permissions as of this place in the log (A14), then alarms (K2, K3).
+    /// Checks permissions as of this log position, then alarms.
     fn check(&self, request: &InternalRaftRequest) -> Result<(), Status> {
         if self.auth.is_enabled() {
             let info = request.header.as_ref().map(AuthInfo::from).unwrap_or_default();
@@ -118,7 +118,7 @@ impl State {
             return Ok(Body::new(&LeaseCheckpointResponse::default()));
         }
         if let Some(alarm) = &request.alarm {
-            // 3.4 forgets the header.
+            // 3.4 omits the header.
             let header = match self.profile {
                 Profile::V3_3 | Profile::V3_4 => Header::Missing,
                 _ => Header::Current,
@@ -128,13 +128,13 @@ impl State {
         if let Some(body) = self.apply_auth(request) {
             return body;
         }
-        // A login changes nothing here: its token is of the member that gives it.
+        // A login changes no replicated state: tokens are local to each member.
         self.apply_agreed(request, unix_ns);
         Ok(Body::default())
     }
 
-    /// What the members agree on beside the backend; an entry that the backend has already is applied
-    /// this far again.
+    /// Updates the replicated state outside the backend. This part is replayed even for entries
+    /// that the backend already contains.
     fn apply_agreed(&mut self, request: &InternalRaftRequest, unix_ns: i64) {
         if let Some(set) = &request.cluster_version_set {
             self.set_cluster_version(&set.ver, unix_ns);

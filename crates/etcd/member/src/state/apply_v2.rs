@@ -1,11 +1,9 @@
-//! What v2's requests of the log do (`etcdserver/apply_v2.go`), and changes of the cluster that the
-//! v2 store follows.
+//! Applies v2 requests (`etcdserver/apply_v2.go`) and mirrors cluster changes in the v2 store.
 //!
-//! An entry of v2's is a bare marshalled `Request`. In 3.4 and 3.5 members publish their names and the
-//! leader the cluster's version that way; [`crate::Membership`] is what the member goes by, and the
-//! tree under `/0` follows it, so that a snapshot file tells both. Two things that end etcd's process
-//! here are nothing: attributes or a version that cannot be read, and the attributes of a member that
-//! never was.
+//! A v2 entry is a bare marshalled `Request`. In 3.4 and 3.5, members publish their names and the
+//! leader sets the cluster version that way. [`crate::Membership`] is authoritative, and the tree
+//! under `/0` mirrors it so that a snapshot file contains both. Two cases that are fatal in etcd
+//! are ignored here: unparsable attributes or versions, and attributes of an unknown member.
 
 use std::sync::Arc;
 
@@ -22,13 +20,13 @@ use super::attributes::{
 use crate::conf_change::{Change, Kind};
 use crate::version::Version;
 
-/// What a request came to: an event, or nothing for what no client waits for.
+/// The result of a request: an event, or `None` if no client waits for it.
 pub(crate) type Applied = Result<Option<Arc<Event>>, Error>;
 
 const PERMANENT: TtlOptionSet = TtlOptionSet { expire_ns: None, refresh: false };
 
 impl State {
-    /// Applies one request of v2's (V1 to V8, V10).
+    /// Applies one v2 request.
     pub(crate) fn apply_v2(&mut self, request: &Request, unix_ns: i64) -> Applied {
         let (path, prev) = (&request.path, (request.prev_value.as_str(), request.prev_index));
         let compares = prev != ("", 0);
@@ -57,7 +55,7 @@ impl State {
                 store.delete_expired_keys(request.time, unix_ns);
                 return Ok(None);
             }
-            // etcd's ErrUnknownMethod, which nobody waits for.
+            // etcd's ErrUnknownMethod, which no client waits for.
             _ => return Ok(None),
         };
         Ok(Some(event))
@@ -81,7 +79,7 @@ impl State {
         self.v2.set(path, request.dir, value, ttl(request), unix_ns).map(Some)
     }
 
-    /// A member's name and client URLs (M5).
+    /// Sets a member's name and client URLs.
     pub(super) fn publish(&mut self, id: u64, name: String, urls: Vec<String>, unix_ns: i64) {
         if self.membership.get(id).is_none() {
             return;
@@ -96,7 +94,7 @@ impl State {
         self.record(|v2| v2.set(VERSION, false, version, PERMANENT, unix_ns));
     }
 
-    /// Takes a validated membership change in.
+    /// Applies a validated membership change.
     pub(crate) fn change_members(&mut self, change: &Change, unix_ns: i64) {
         self.membership.apply(change, self.profile);
         let id = change.node_id;
@@ -119,15 +117,16 @@ impl State {
         }
     }
 
-    /// Writes down what has been decided already: a tree that says otherwise, which only a foreign
-    /// snapshot can bring, changes nothing about it.
+    /// Mirrors a change that is already decided. Errors are ignored: they mean that the tree
+    /// disagrees, which only a foreign snapshot can cause.
     fn record(&mut self, write: impl FnOnce(&mut v2store::Store) -> Result<Arc<Event>, Error>) {
         let _recorded = write(&mut self.v2);
     }
 }
 
-/// From 3.5 on an update looks at what became of writing the value, which a directory cannot take, not
-/// even an empty one: no directory gets a new time to live that way. Nothing is changed or counted.
+/// Since 3.5 an update checks the result of writing the value, which fails for a directory even if
+/// the value is empty. A directory's TTL therefore cannot be updated this way. Nothing is changed
+/// or counted.
 fn refuse_directory(store: &v2store::Store, path: &str) -> Result<(), Error> {
     if path == v2store::KEYS_PREFIX || !store.is_dir(path) {
         return Ok(());
@@ -136,7 +135,7 @@ fn refuse_directory(store: &v2store::Store, path: &str) -> Result<(), Error> {
     Err(Error::new(Code::RaftInternal, format!("nodePath {path} : {why}"), 0))
 }
 
-/// V7, V8: no expiration in the request is a permanent key.
+/// A request without an expiration makes the key permanent.
 fn ttl(request: &Request) -> TtlOptionSet {
     let expire_ns = Some(request.expiration).filter(|expire_ns| *expire_ns != 0);
     TtlOptionSet { expire_ns, refresh: request.refresh.unwrap_or(false) }

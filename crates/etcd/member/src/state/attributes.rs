@@ -1,5 +1,5 @@
-//! The cluster's own records in the v2 store, under `/0`: each member's URLs and name, who was
-//! removed, and the cluster's version (`etcdserver/api/membership/store.go`).
+//! The cluster's records in the v2 store, under `/0`: each member's URLs and name, the removed
+//! members, and the cluster version (`etcdserver/api/membership/store.go`).
 
 use proto::etcdserverpb::Request;
 use proto::membershippb::Attributes;
@@ -12,7 +12,7 @@ pub(super) const MEMBERS: &str = "/0/members";
 pub(super) const REMOVED_MEMBERS: &str = "/0/removed_members";
 pub(crate) const VERSION: &str = "/0/version";
 
-/// The request by which a member tells its name and client URLs.
+/// The request by which a member publishes its name and client URLs.
 pub(crate) fn publish(id: u64, attributes: &Attributes) -> Request {
     let val = attributes_json(&attributes.name, &attributes.client_urls);
     Request { method: "PUT".into(), path: attributes_path(id), val, ..Request::default() }
@@ -28,8 +28,8 @@ pub(super) fn attributes_path(id: u64) -> String {
     format!("{MEMBERS}/{id:x}/attributes")
 }
 
-/// The member whose attributes lie there. etcd takes any path that has such a piece in it, a user's
-/// too.
+/// The member id in an attributes path. etcd matches the pattern anywhere in a path, even in a
+/// user's key.
 pub(crate) fn attributes_id(path: &str) -> Option<u64> {
     let id = path.strip_prefix(MEMBERS)?.strip_prefix('/')?.strip_suffix("/attributes")?;
     let hex = (1..=16).contains(&id.len()) && id.bytes().all(|b| b.is_ascii_hexdigit());
@@ -58,14 +58,14 @@ pub(crate) fn json_strings(texts: &[String]) -> String {
     format!("[{}]", texts.join(","))
 }
 
-/// None for what is no JSON of attributes.
+/// Returns `None` if the JSON is not valid attributes.
 pub(super) fn read_attributes(json: &str) -> Option<Attributes> {
     let object = read_object(json)?;
     let client_urls = read_strings(&object["clientURLs"])?;
     Some(Attributes { name: object["name"].as_str().unwrap_or("").into(), client_urls })
 }
 
-/// Peer URLs, and whether it is a learner; none for what is no JSON of a member's.
+/// Parses the peer URLs and the learner flag; `None` if the JSON is invalid.
 pub(super) fn read_raft_attributes(json: &str) -> Option<(Vec<String>, bool)> {
     let object = read_object(json)?;
     Some((read_strings(&object["peerURLs"])?, object["isLearner"].as_bool().unwrap_or(false)))
@@ -85,7 +85,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn attributes_lie_under_a_member_s_id_only() {
+    fn attribute_paths_require_a_valid_member_id() {
         assert_eq!(
             attributes_id("/0/members/8c8085115b3ba2d4/attributes"),
             Some(0x8c80_8511_5b3b_a2d4)

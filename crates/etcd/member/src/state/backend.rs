@@ -1,11 +1,12 @@
-//! The backend as a file: etcd's buckets in bbolt's pages (N2, N3), out of a member's state and back.
+//! Converts between a member's state and the backend file: etcd's buckets in bbolt's pages.
 //!
-//! Mirrors `mvcc/backend` and the bucket `meta`: which entries of the log are in the file is written
-//! in the file itself (`etcdserver/cindex`; X8). So it may be ahead of the snapshot beside it: what it has
-//! already is not applied again. When it is written is told in `commit`.
+//! Mirrors `mvcc/backend` and the bucket `meta`. The file records the last log entry that it
+//! contains (`etcdserver/cindex`), so it may be ahead of the snapshot, and those entries are not
+//! applied again. `commit` decides when it is written.
 //!
-//! The file has as many free pages as the database's size tells of, up to a bound. So a restart finds the
-//! size as it was, and a snapshot is as long as a real one's, until somebody defragments.
+//! The file is padded with free pages to the database's reported size, up to a bound. A restart
+//! therefore keeps the size, and a snapshot is as large as a real one until the member is
+//! defragmented.
 
 use bolt::{Db, Sum, Writer};
 use bytes::Bytes;
@@ -23,10 +24,10 @@ use crate::{MemberConfig, PlantedBug, limits};
 /// The bucket of all revisions.
 const KEYS: &str = "key";
 
-/// Up to which entry of the log this file is; 0 for one that says nothing.
+/// The index of the last log entry in this file; 0 if it records none.
 ///
 /// # Errors
-/// When it is no database.
+/// The file is not a database.
 pub(super) fn consistent_index(file: &Bytes, planted: Option<PlantedBug>) -> Result<u64, String> {
     index_of(&open(file, planted)?)
 }
@@ -34,7 +35,7 @@ pub(super) fn consistent_index(file: &Bytes, planted: Option<PlantedBug>) -> Res
 pub(super) fn open(file: &Bytes, planted: Option<PlantedBug>) -> Result<Db, String> {
     let failed = |e: &dyn std::fmt::Display| format!("failed to open database: {e}");
     let db = Db::open(file.clone()).map_err(|e| failed(&e))?;
-    // A file of etcd's own has no sum; one of ours that differs from it is rotten.
+    // Files written by etcd have no checksum; a mismatch in one of ours means corruption.
     let looks = planted != Some(PlantedBug::RotNotLookedFor);
     if looks && db.verify() == Sum::Bad {
         return Err(failed(&"checksum error"));
@@ -79,11 +80,11 @@ pub(super) fn to_pairs(pairs: Vec<(Bytes, Bytes)>) -> Pairs {
 }
 
 impl State {
-    /// The file, with as many free pages as its size tells of. Deterministic: the same state at the
-    /// same place gives the same bytes.
+    /// Builds the file, padded with free pages to the reported size. Deterministic: the same state
+    /// at the same log position gives the same bytes.
     ///
     /// # Errors
-    /// When a key or a value is larger than a page can point at, which no request can make.
+    /// A key or value is larger than a page can address, which no request can cause.
     pub(super) fn file(&self, place: &Place) -> Result<Bytes, String> {
         self.file_since(place, None).map(|file| file.bytes)
     }
@@ -132,12 +133,11 @@ impl State {
         Ok(DbFile { bytes: writer.finish()?.into(), kept, written })
     }
 
-    /// The state in a file. Leases hang on their keys again, and
-    /// nobody watches over their ends until there is a leader (R10, L5). Keys and values are slices
-    /// of the file.
+    /// Loads the state from a file. Keys are reattached to their leases, which do not expire until
+    /// there is a leader. Keys and values are slices of the file.
     ///
     /// # Errors
-    /// When the file is no database, is rotten, or has what etcd would not have written.
+    /// The file is not a database, is corrupt, or contains data that etcd would not have written.
     pub(crate) fn from_db(file: &Bytes, config: &MemberConfig) -> Result<State, String> {
         let db = open(file, config.planted)?;
         let meta = pairs(&db, "meta")?;

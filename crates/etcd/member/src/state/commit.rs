@@ -1,13 +1,13 @@
-//! Commits of the backend: its file on the disk, brought up to date while the member runs.
+//! Backend commits: keeps the file on disk up to date while the member runs.
 //!
-//! Mirrors the batch transaction of `mvcc/backend`, which commits every 10,000 operations. Here the file
-//! follows the log every 1,000 entries, with every snapshot, by defragmentation, when the process ends in
-//! good order, and when somebody looks at it, in place of the commit every 100 ms: so that one costs nothing
-//! where nobody does. The log has what is not in the file yet.
+//! Mirrors the batch transaction of `mvcc/backend`, which commits every 10,000 operations and every
+//! 100 ms. Here the file is written every 1,000 entries, with every snapshot, on defragmentation
+//! and on a graceful stop. Instead of the timer, it is written when a user reads it, which costs
+//! nothing otherwise. The log holds the entries that are not in the file yet.
 //!
-//! The keys' revisions only grow at their end until they are compacted, so a commit writes the pages that
-//! are new and keeps the others, and the bytes are those of a file written at once. One that would have to
-//! be written anew, after a compaction, waits for the next snapshot unless it is small.
+//! Between compactions revisions are only appended, so a commit writes just the new pages, and the
+//! result is identical to a file written in one go. A full rewrite, as needed after a compaction,
+//! waits for the next snapshot unless the file is small.
 
 use std::ops::Range;
 
@@ -22,7 +22,7 @@ use crate::data_dir::DB;
 use crate::io::DiskOp;
 use crate::{MemberConfig, limits};
 
-/// What of the backend is on the disk.
+/// The state of the backend file on disk.
 pub(super) struct Commits {
     /// The last entry that is in it.
     index: u64,
@@ -30,21 +30,21 @@ pub(super) struct Commits {
     written: Option<Written>,
 }
 
-/// Where the next file goes on, if it begins with the same pairs.
+/// The point from which the next file can continue, if it begins with the same pairs.
 pub(super) struct Written {
-    /// Stands behind the last revision.
+    /// Positioned after the last revision.
     pub(super) writer: Writer,
     pub(super) last: Revision,
     pub(super) compact_rev: i64,
-    /// The buckets that lie before the keys.
+    /// The buckets that precede the `key` bucket.
     pub(super) before: Vec<(&'static str, Pairs)>,
 }
 
-/// A backend's file, or what is new in it.
+/// A backend file, or only its changed parts.
 pub(super) struct DbFile {
-    /// Without what is kept.
+    /// The file without the `kept` range.
     pub(super) bytes: Bytes,
-    /// What the file before this one had in the same place.
+    /// The byte range that is unchanged from the previous file.
     pub(super) kept: Range<u64>,
     pub(super) written: Written,
 }
@@ -54,7 +54,7 @@ impl Commits {
         Commits { index, written: None }
     }
 
-    /// Another file has taken the place of what was written.
+    /// Called when the written file has been replaced by another.
     pub(super) fn forget(&mut self) {
         self.written = None;
     }
@@ -62,7 +62,7 @@ impl Commits {
 
 /// `in_log` gives the term and the configuration at an entry of the log.
 impl State {
-    /// Where the applied state stands in the log.
+    /// The log position of the applied state.
     fn place(&self, in_log: impl FnOnce(u64) -> (u64, ConfState)) -> Place {
         // After a restart the backend may be ahead of the log.
         let index = self.applied.max(self.backend_index);
@@ -74,7 +74,7 @@ impl State {
         }
     }
 
-    /// The backend's file as it is now. From here on the database is as large as that.
+    /// The current backend file. Its length becomes the database's reported size.
     pub(crate) fn db_file(
         &mut self,
         in_log: impl FnOnce(u64) -> (u64, ConfState),
@@ -84,8 +84,8 @@ impl State {
         Ok(file)
     }
 
-    /// The operation that brings the backend's file up to date. From here on the database is as large
-    /// as that.
+    /// The operation that brings the backend file up to date. Its length becomes the database's
+    /// reported size.
     pub(crate) fn commit(
         &mut self,
         in_log: impl FnOnce(u64) -> (u64, ConfState),
@@ -108,8 +108,8 @@ impl State {
         self.applied > self.commits.index
     }
 
-    /// Whether enough was applied since the last commit, unless so much would have to be written
-    /// that it better waits for the next snapshot.
+    /// Whether enough entries were applied since the last commit. A commit that would write too
+    /// much waits for the next snapshot.
     pub(crate) fn is_commit_due(&self, config: &MemberConfig) -> bool {
         let due = self.commits.index + commit_entries(config);
         if self.applied < due || self.applied < self.backend_index {

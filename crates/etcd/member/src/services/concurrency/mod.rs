@@ -1,15 +1,15 @@
-//! The services Lock and Election: recipes that run inside the member, for clients without a library
-//! (`api/v3lock`, `api/v3election`, and `clientv3/concurrency` behind them; Y2, Y5, Y6).
+//! The Lock and Election services: recipes that run inside the member, for clients without a
+//! library (`api/v3lock`, `api/v3election`, and `clientv3/concurrency` behind them).
 //!
-//! etcd gives these services a client of its own that calls the server it lives in. So a recipe is a
-//! small state machine that asks this member's own KV and Lease API and watches through its own hub,
-//! in the caller's name; what it may not do there, it may not do here. Its errors pass through that
-//! client, which drops their codes: they reach the caller as Unknown with the text of the table. A
-//! caller that goes away leaves the queue: its key is deleted, in nobody's name, so that with auth
-//! on it stays until its lease ends, as it does in etcd.
+//! etcd gives these services an embedded client that calls the local server. A recipe is therefore
+//! a small state machine that calls this member's KV and Lease API and watches through its hub,
+//! with the caller's identity and permissions. The embedded client drops the codes of known errors,
+//! so they reach the caller as Unknown with their usual text. When a caller disconnects, its key is
+//! deleted without credentials. With auth enabled that fails, and the key stays until its lease
+//! ends, as in etcd.
 //!
-//! Lease 0 is a session of the server's: it grants one of 60 s in the caller's name, and nobody
-//! keeps it alive. A lease that is not there is noticed when the key is put.
+//! Lease 0 requests a server-side session: a 60 s lease granted as the caller and never renewed. A
+//! missing lease is detected when the key is put.
 //!
 //! Left out: the keep-alive that etcd's session may or may not send before it is orphaned.
 
@@ -34,7 +34,7 @@ use super::{Answer, Caller, Then, decode, kv, lease, unknown_method};
 use crate::CallId;
 use crate::body::Body;
 
-/// A question to this member's own API.
+/// A request to this member's own API.
 enum Ask {
     Grant(LeaseGrantRequest),
     Range(RangeRequest),
@@ -42,36 +42,36 @@ enum Ask {
     Txn(TxnRequest),
 }
 
-/// What a recipe wants next. It has one question or one watch open at a time.
+/// A recipe's next action. It has one request or one watch open at a time.
 enum Next {
     Ask(Ask),
-    /// As [`Next::Ask`], in nobody's name: what clientv3 cleans up with a context of its own.
+    /// Like [`Next::Ask`], but without credentials: clientv3 cleans up with the client's context.
     AskAsNobody(Ask),
-    /// In the place of the watch before.
+    /// Opens a watch, replacing the previous one.
     Watch(WatchCreateRequest),
-    /// A message for the caller, of a stream.
+    /// A stream message for the caller.
     Tell(Bytes),
-    /// The answer; `index` is the log entry that it rests on, 0 for none.
+    /// The final response; `index` is the log entry that it acknowledges, 0 for none.
     End {
         result: Result<Bytes, Status>,
         index: u64,
     },
 }
 
-/// One recipe on its way.
+/// A recipe in progress.
 trait Recipe {
     fn start(&mut self) -> Vec<Next>;
 
-    /// The answer to the open question, header included, and the log entry behind it.
+    /// Handles the response to the open request, header included, and its log index.
     fn answered(&mut self, response: Bytes, index: u64) -> Vec<Next>;
 
-    /// The open question failed; `status` is what a client's library makes of that.
+    /// The open request failed; `status` is the error as a client library reports it.
     fn failed(&mut self, status: Status) -> Vec<Next>;
 
-    /// The open watch has something to say.
+    /// Handles a response on the open watch.
     fn watched(&mut self, response: WatchResponse) -> Vec<Next>;
 
-    /// The caller is gone: what there is to clean up.
+    /// The cleanup request to send if the caller disconnects.
     fn abandoned(&self) -> Option<Ask>;
 }
 
@@ -80,11 +80,11 @@ struct Open {
     recipe: Box<dyn Recipe + Send>,
 }
 
-/// The recipes that are on, by the call that each runs for. That number also names its watch stream.
+/// The running recipes by call id, which also identifies each one's watch stream.
 #[derive(Default)]
 pub(super) struct Recipes {
     open: BTreeMap<CallId, Open>,
-    /// Something was asked since the last look.
+    /// A request was issued since the last `take_busy`.
     busy: bool,
 }
 
@@ -93,7 +93,7 @@ impl Recipes {
         self.open.contains_key(&call)
     }
 
-    /// Whether recipes have asked something since the last look.
+    /// Whether any recipe has issued a request since the last call.
     pub(super) fn take_busy(&mut self) -> bool {
         std::mem::take(&mut self.busy)
     }
@@ -222,7 +222,7 @@ impl Recipes {
                 Next::Tell(message) => desk.out.message(call, message),
                 Next::End { result, index } => {
                     self.end(watch, call);
-                    // A stream ends with it.
+                    // This also ends a stream.
                     desk.clients.streams.remove(call);
                     desk.out.reply(call, result, index);
                 }
@@ -248,15 +248,15 @@ impl Recipes {
         };
         match answer {
             Ok(Then::Answer(body)) => self.answered(desk, watch, call, 0, Ok(body)),
-            // None of these is the leader's alone.
+            // None of these requests is forwarded to the leader.
             Ok(Then::Wait | Then::AskLeader(..)) => {}
             Err(status) => self.answered(desk, watch, call, 0, Err(status)),
         }
     }
 }
 
-/// What is left of a status when the server's own client has had it: an error of the table is one
-/// of the client's types, which gRPC knows no code for.
+/// Converts a status as the embedded client does: a known etcd error becomes a client-side type,
+/// which has no gRPC code.
 fn through_the_client(status: Status) -> Status {
     let known = status.message.starts_with("etcdserver: ")
         && proto::error::known_text(&status.message).is_some();
@@ -277,7 +277,7 @@ fn end(status: Status) -> Vec<Next> {
     vec![Next::End { result: Err(status), index: 0 }]
 }
 
-/// Reads an answer of this member's own.
+/// Decodes a response that this member produced.
 fn own<M: prost::Message + Default>(response: Bytes) -> M {
     M::decode(response).expect("the member itself has just encoded it")
 }

@@ -1,7 +1,8 @@
-//! Observe: who leads an election, and each value that the leader proclaims (Y5; `observe` in
+//! Observe: streams an election's leader and each value that it proclaims (`observe` in
 //! `clientv3/concurrency/election.go`).
 //!
-//! A leader that comes and goes between two looks is not seen: what is promised is the newest.
+//! Only the latest leader is guaranteed to be reported: one that comes and goes between two reads
+//! is missed.
 
 use bytes::Bytes;
 use prost::Message as _;
@@ -14,9 +15,9 @@ use proto::{Code, Status};
 use super::{Ask, Next, Recipe, end, own, requests, unknown};
 
 enum Step {
-    /// Who is first in the queue?
+    /// Reading the first key in the queue.
     Look,
-    /// Nobody is: the next put is awaited.
+    /// The queue is empty; waiting for the next put.
     AwaitLeader,
     /// The leader's key is being watched.
     Follow,
@@ -38,7 +39,7 @@ impl Observe {
         vec![Next::Ask(Ask::Range(requests::first_created(&self.prefix)))]
     }
 
-    /// Tells of a leader and watches its key from then on.
+    /// Reports a leader and watches its key from then on.
     fn follow(&mut self, header: Option<ResponseHeader>, kv: KeyValue) -> Vec<Next> {
         self.step = Step::Follow;
         let revision = header.as_ref().map_or(0, |header| header.revision);
@@ -76,7 +77,7 @@ impl Recipe for Observe {
             let Some(kv) = event.kv else { continue };
             let at = header.map(|h| ResponseHeader { revision: kv.mod_revision, ..h });
             match self.step {
-                // A delete says nothing about who leads.
+                // A delete does not identify a leader.
                 Step::AwaitLeader if deleted => {}
                 Step::AwaitLeader => return self.follow(at, kv),
                 Step::Follow if deleted => {
@@ -102,12 +103,12 @@ fn tell(header: Option<ResponseHeader>, kv: KeyValue) -> Next {
     Next::Tell(LeaderResponse { header, kv: Some(kv) }.encode_to_vec().into())
 }
 
-/// Whatever went wrong, the caller is not told.
+/// The caller gets this error regardless of the cause.
 fn closed_early() -> Status {
     unknown("election: observe closed early")
 }
 
-/// What clientv3 makes of a watch that was cancelled.
+/// The error that clientv3 reports for a cancelled watch.
 pub(super) fn watch_error(response: &WatchResponse) -> Status {
     if response.compact_revision != 0 {
         return unknown(proto::error::compacted().message);

@@ -1,4 +1,4 @@
-//! What is done with one request: Unlock, Leader, Proclaim, Resign (Y5, Y6; `v3lock/lock.go`,
+//! Recipes that need a single request: Unlock, Leader, Proclaim and Resign (`v3lock/lock.go`,
 //! `v3election/election.go`).
 
 use bytes::Bytes;
@@ -21,14 +21,14 @@ enum What {
     Resign { leader: LeaderKey },
 }
 
-/// One request, and before it perhaps a lease.
+/// One request, preceded by a lease grant if necessary.
 pub(super) struct Once {
     what: What,
     granting: bool,
 }
 
 impl Once {
-    /// A plain delete: it succeeds whoever holds the lock, or nobody.
+    /// A plain delete, which succeeds regardless of whether or by whom the lock is held.
     pub(super) fn unlock(request: UnlockRequest) -> Self {
         Once { what: What::Unlock { key: request.key }, granting: false }
     }
@@ -39,7 +39,7 @@ impl Once {
     }
 
     /// # Errors
-    /// When it does not say who leads.
+    /// The request has no leader key.
     pub(super) fn proclaim(request: ProclaimRequest) -> Result<Self, Status> {
         let leader = request.leader.ok_or_else(missing_leader)?;
         let granting = leader.lease == 0;
@@ -47,7 +47,7 @@ impl Once {
     }
 
     /// # Errors
-    /// When it does not say who leads.
+    /// The request has no leader key.
     pub(super) fn resign(request: ResignRequest) -> Result<Self, Status> {
         let leader = request.leader.ok_or_else(missing_leader)?;
         let granting = leader.lease == 0;
@@ -106,7 +106,7 @@ impl Recipe for Once {
                 }
                 done(&ProclaimResponse { header: txn.header }, index)
             }
-            // Who leads no more has resigned.
+            // Resigning succeeds even if the caller is no longer the leader.
             What::Resign { .. } => {
                 done(&ResignResponse { header: own::<TxnResponse>(response).header }, index)
             }

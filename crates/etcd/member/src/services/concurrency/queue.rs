@@ -1,9 +1,10 @@
-//! Lock and Campaign: a place in a queue, and waiting until all older places are gone (Y2, Y3, Y5;
-//! `mutex.go`, `election.go` and `key.go` of `clientv3/concurrency`).
+//! Lock and Campaign: put a key in a queue and wait until all older keys are gone (`mutex.go`,
+//! `election.go` and `key.go` of `clientv3/concurrency`).
 //!
-//! The two differ at the ends: who finds itself alone already holds a lock, while a candidate always
-//! looks at the queue; a waiter for a lock looks at its own key before it says that it holds it; and
-//! a candidate that fails while waiting leaves its key behind, unless its caller went away.
+//! They differ in three ways. A lock caller that is first in the queue holds the lock at once,
+//! whereas a candidate always reads the queue. A lock waiter checks that its own key still exists
+//! before it reports success. A candidate that fails while waiting leaves its key behind, unless
+//! its caller disconnected.
 
 use bytes::Bytes;
 use proto::Status;
@@ -30,28 +31,28 @@ enum Step {
     Enter,
     /// The key was there; a new value is being put.
     Proclaim,
-    /// Who is the last before this one?
+    /// Reading the predecessor's key.
     Look,
-    /// That one is being watched.
+    /// Watching the predecessor's key.
     Wait,
-    /// Is the own key still there?
+    /// Checking that the caller's key still exists.
     Check,
     /// It failed with this, and its key is being deleted.
     Leave(Status),
 }
 
-/// A caller on its way through a queue.
+/// A caller waiting in a queue.
 pub(super) struct Queue {
     goal: Goal,
     name: Bytes,
     prefix: Bytes,
     lease: i64,
-    /// Its own place, and the revision in which it was made.
+    /// The caller's key and its create revision.
     key: Bytes,
     rev: i64,
-    /// Of the answer that made it; what a candidate gets in the end.
+    /// The header of the response that created the key; a candidate gets it in the final response.
     header: Option<ResponseHeader>,
-    /// Log entry of that.
+    /// The log index of that write.
     index: u64,
     step: Step,
 }
@@ -71,7 +72,7 @@ impl Queue {
         Queue { goal, name, prefix, lease, key, rev: 0, header, index: 0, step: Step::Grant }
     }
 
-    /// Puts the own key, unless this lease has one here already.
+    /// Puts the caller's key, unless this lease already has one in the queue.
     fn enter(&mut self) -> Vec<Next> {
         self.key = requests::key(&self.prefix, self.lease);
         let get = requests::range_op(requests::get(&self.key));
@@ -82,7 +83,7 @@ impl Queue {
         let put = requests::put_op(&self.key, &value, self.lease);
         let (mut success, mut failure) = (vec![put], vec![get]);
         if matches!(self.goal, Goal::Lock) {
-            // Who is first is asked at once: mostly it is the caller.
+            // Read the owner in the same transaction: usually it is the caller.
             let owner = requests::range_op(requests::first_created(&self.prefix));
             success.push(owner.clone());
             failure.push(owner);
@@ -155,7 +156,8 @@ impl Queue {
         }
     }
 
-    /// The own key is deleted: that of a lock whatever it is, a candidate's if it is still the same.
+    /// Deletes the caller's key: unconditionally for a lock, and for a candidate only if its create
+    /// revision is unchanged.
     fn leave(&self) -> Ask {
         match self.goal {
             Goal::Lock => Ask::DeleteRange(requests::delete(&self.key)),
@@ -166,7 +168,7 @@ impl Queue {
         }
     }
 
-    /// What comes of a failure after the key was put.
+    /// Handles a failure after the key was put.
     fn fail(&mut self, status: Status) -> Vec<Next> {
         let ask = self.leave();
         match (&self.goal, &self.step) {

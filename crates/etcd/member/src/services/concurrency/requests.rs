@@ -1,4 +1,4 @@
-//! What clientv3's options make of a request, for the requests that the recipes need.
+//! Builds the requests that the recipes need, as clientv3's options would.
 
 use bytes::Bytes;
 use proto::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
@@ -9,7 +9,7 @@ use proto::etcdserverpb::{
     TxnRequest, WatchCreateRequest,
 };
 
-/// Seconds of a session's lease when the caller has none (Y1).
+/// The TTL of a session's lease when the caller supplies no lease.
 const SESSION_TTL_S: i64 = 60;
 
 /// A lease for a session; the server picks its id.
@@ -17,19 +17,19 @@ pub(super) fn session() -> LeaseGrantRequest {
     LeaseGrantRequest { ttl: SESSION_TTL_S, id: 0 }
 }
 
-/// The keys of a queue begin so.
+/// The key prefix of a queue.
 pub(super) fn prefix(name: &[u8]) -> Bytes {
     [name, b"/"].concat().into()
 }
 
-/// A place in a queue: the lease in Go's `%x`, sign before digits (Y2).
+/// A key in a queue: the prefix and the lease id in Go's `%x`, sign before digits.
 pub(super) fn key(prefix: &[u8], lease: i64) -> Bytes {
     let sign = if lease < 0 { "-" } else { "" };
     let hex = format!("{sign}{:x}", lease.unsigned_abs());
     [prefix, hex.as_bytes()].concat().into()
 }
 
-/// The end of a queue's keys: the last byte of its prefix is a slash, so the next one is no carry.
+/// The range end of a queue. The prefix ends in a slash, so incrementing it cannot carry.
 fn range_end(prefix: &Bytes) -> Bytes {
     let mut end = prefix.to_vec();
     if let Some(last) = end.last_mut() {
@@ -38,17 +38,17 @@ fn range_end(prefix: &Bytes) -> Bytes {
     end.into()
 }
 
-/// Of one key.
+/// Reads one key.
 pub(super) fn get(key: &Bytes) -> RangeRequest {
     RangeRequest { key: key.clone(), ..RangeRequest::default() }
 }
 
-/// The oldest of a queue.
+/// Reads the oldest key of a queue.
 pub(super) fn first_created(prefix: &Bytes) -> RangeRequest {
     by_creation(prefix, SortOrder::Ascend)
 }
 
-/// The youngest of a queue that is older than `rev`.
+/// Reads the newest key of a queue that was created before `rev`.
 pub(super) fn last_created_before(prefix: &Bytes, rev: i64) -> RangeRequest {
     RangeRequest { max_create_revision: rev - 1, ..by_creation(prefix, SortOrder::Descend) }
 }
@@ -67,17 +67,17 @@ pub(super) fn delete(key: &Bytes) -> DeleteRangeRequest {
     DeleteRangeRequest { key: key.clone(), ..DeleteRangeRequest::default() }
 }
 
-/// Of one key, from a revision on.
+/// Watches one key from a revision on.
 pub(super) fn watch(key: &Bytes, start_revision: i64) -> WatchCreateRequest {
     WatchCreateRequest { key: key.clone(), start_revision, ..WatchCreateRequest::default() }
 }
 
-/// Of a whole queue.
+/// Watches a whole queue.
 pub(super) fn watch_queue(prefix: &Bytes, start_revision: i64) -> WatchCreateRequest {
     WatchCreateRequest { range_end: range_end(prefix), ..watch(prefix, start_revision) }
 }
 
-/// A transaction that asks when a key was created; 0: that it is not there.
+/// A transaction that compares a key's create revision; 0 means that the key does not exist.
 pub(super) fn if_created_at(
     key: &Bytes,
     rev: i64,

@@ -1,5 +1,5 @@
-//! Who may do what by API v2 (`v2http/client_auth.go`; V12): basic authentication against v2's users,
-//! a certificate's name where that is on, or the role `guest`.
+//! Authentication and authorization for API v2 (`v2http/client_auth.go`): basic authentication
+//! against v2 users, the certificate's common name if enabled, or the role `guest`.
 
 use proto::http::header;
 
@@ -9,7 +9,7 @@ use crate::services::desk::Desk;
 use crate::state::PERMS;
 use v2store::Code;
 
-/// Whether whoever asks may manage the cluster.
+/// Whether the caller may manage the cluster.
 pub(super) fn has_root_access(desk: &mut Desk<'_>, ask: &Ask<'_>) -> bool {
     if !is_v2_auth_enabled(desk) {
         return true;
@@ -21,8 +21,8 @@ pub(super) fn has_root_access(desk: &mut Desk<'_>, ask: &Ask<'_>) -> bool {
     user.is_some_and(|user| user.has_role(ROOT))
 }
 
-/// Whether whoever asks may do that to a key. A guest's recursive requests are looked at as if
-/// they were for the key alone, as in etcd.
+/// Whether the caller may perform this request on a key. As in etcd, a guest's recursive request is
+/// checked as if it were for the key alone.
 pub(super) fn has_key_access(
     desk: &mut Desk<'_>,
     ask: &Ask<'_>,
@@ -69,8 +69,8 @@ pub(super) fn is_v2_auth_enabled(desk: &mut Desk<'_>) -> bool {
     v2_resource(desk, "enabled").is_ok_and(|value| value == "true")
 }
 
-/// etcd would let a name with slashes in it lead to any record, one of the user's own making
-/// among them; here there is no such user.
+/// In etcd a name with slashes can resolve to any record, including one that the caller wrote. Here
+/// such a user does not exist.
 pub(super) fn v2_user(desk: &mut Desk<'_>, name: &str) -> Result<User, Failure> {
     if !is_name(name) {
         return Err(Failure::Auth(404, format!("User {name} does not exist.")));
@@ -88,7 +88,7 @@ pub(super) fn v2_role(desk: &mut Desk<'_>, name: &str) -> Result<Role, Failure> 
     read_role(name, v2_resource(desk, &format!("roles/{name}")).map_err(Failure::V2))
 }
 
-/// A record of this member's; etcd counts it as a read of the store.
+/// Reads a record locally; etcd counts it as a read of the store.
 fn v2_resource(desk: &mut Desk<'_>, resource: &str) -> Result<String, v2store::Error> {
     let unix_ns = desk.unix_ns();
     let event = desk.state.get_v2(&format!("{PERMS}/{resource}"), false, unix_ns)?;
@@ -108,7 +108,7 @@ pub(super) fn v2_names(desk: &mut Desk<'_>, resources: &str) -> Result<Vec<Strin
     }
 }
 
-/// One part of a path.
+/// Whether the name is a single path segment.
 fn is_name(name: &str) -> bool {
     v2store::clean_path(name).strip_prefix('/') == Some(name) && !name.contains('/')
 }
@@ -125,7 +125,7 @@ pub(super) fn read_role(name: &str, found: Result<String, Failure>) -> Result<Ro
     Role::read(json.as_bytes()).ok_or(Failure::Server)
 }
 
-/// A missing record in other words.
+/// Converts a key-not-found error into a 404 with this text.
 pub(super) fn absent(failure: Failure, text: &str) -> Failure {
     match failure {
         Failure::V2(error) if error.code == Code::KeyNotFound => Failure::Auth(404, text.into()),

@@ -1,4 +1,4 @@
-//! `/v2/auth` (`v2http/client_auth.go`): what is read is answered at once, what is written becomes a
+//! `/v2/auth` (`v2http/client_auth.go`). Reads are answered at once; writes become a
 //! [`Job`](super::job::Job).
 
 use super::access::{has_root_access, is_v2_auth_enabled, v2_names, v2_role, v2_user};
@@ -76,7 +76,7 @@ impl Http {
     }
 }
 
-/// What stands before users and roles alike; gives the name in the path, if there is one.
+/// The checks common to user and role requests. Returns the name in the path, if there is one.
 fn admit_auth(desk: &mut Desk<'_>, ask: &Ask<'_>) -> Result<Option<String>, Page> {
     if let Some(page) = not_capable(desk) {
         return Err(page);
@@ -98,7 +98,7 @@ fn admit_auth(desk: &mut Desk<'_>, ask: &Ask<'_>) -> Result<Option<String>, Page
     if has_root_access(desk, ask) { Ok(name) } else { Err(Page::insufficient_credentials()) }
 }
 
-/// Before the cluster has a version, etcd does not know what all members can do.
+/// Until the cluster has a version, etcd does not know the capabilities of all members.
 fn not_capable(desk: &Desk<'_>) -> Option<Page> {
     let text = "Not capable of accessing auth feature during rolling upgrades.";
     desk.state.membership().cluster_version().is_none().then(|| Page::message(500, text))
@@ -109,7 +109,7 @@ pub(super) fn auth_page(desk: &Desk<'_>, page: Result<Page, Failure>) -> Answer 
     Some(page.with("X-Etcd-Cluster-Id", cluster_id_text(desk)))
 }
 
-/// Roles that are not there are left out; no users at all are null.
+/// Missing roles are omitted; an empty user list is `null`.
 fn users_page(desk: &mut Desk<'_>) -> Result<Page, Failure> {
     let names = v2_names(desk, "users")?;
     let mut users = Vec::new();
@@ -138,7 +138,7 @@ fn roles_page(desk: &mut Desk<'_>) -> Result<Page, Failure> {
     Ok(line(format!("{{\"roles\":{}}}", list_or_null(&roles))))
 }
 
-/// A page of JSON as Go's encoder ends it.
+/// A JSON response with the trailing newline of Go's encoder.
 pub(super) fn line(json: String) -> Page {
     Page::json(200, json + "\n")
 }

@@ -1,4 +1,4 @@
-//! `/version` and `/health` (`etcdhttp/base.go`, `etcdhttp/metrics.go`; K-rules of health).
+//! `/version` and `/health` (`etcdhttp/base.go`, `etcdhttp/metrics.go`).
 
 use auth::AuthInfo;
 use proto::Profile;
@@ -12,7 +12,8 @@ use crate::services::proposals::{To, Waiter};
 use crate::services::reads::What;
 
 impl Http {
-    /// Alarms, then a leader, then a read by way of the log: v2's in 3.4, and in 3.5 where v2 is on.
+    /// Checks for alarms, then for a leader, then does a quorum read. The read uses v2 in 3.4, and
+    /// in 3.5 if v2 is enabled.
     pub(super) fn health(&mut self, desk: &mut Desk<'_>, ask: &Ask<'_>) -> Answer {
         if ask.request.method != "GET" {
             return Some(Page::method_not_allowed("GET"));
@@ -24,7 +25,8 @@ impl Http {
                 return Some(health_page(desk, Some(format!("ALARM {name}"))));
             }
         }
-        // Asks for this member alone, since 3.5.3: what kubeadm's older probes do. The local store answers.
+        // `serializable=true` (since 3.5.3) checks only this member's local store. kubeadm's older
+        // probes use it.
         let is_local = form.get("serializable") == Some("true");
         if is_local && desk.flags.profile >= Profile::V3_6 {
             return Some(health_page(desk, None));
@@ -41,7 +43,7 @@ impl Http {
             return None;
         }
         let range = RangeRequest { keys_only: true, limit: 1, ..RangeRequest::default() };
-        // Nobody in particular asks.
+        // The read has no credentials.
         desk.read_later(to, What::Range(range, AuthInfo::default()));
         None
     }
@@ -61,7 +63,7 @@ pub(super) fn version(desk: &Desk<'_>, ask: &Ask<'_>) -> Page {
     Page::json(200, body)
 }
 
-/// 3.5 says why.
+/// Since 3.5 the response includes the reason.
 pub(super) fn health_page(desk: &mut Desk<'_>, reason: Option<String>) -> Page {
     let health = reason.is_none();
     let checks = &mut desk.counters.health_checks;

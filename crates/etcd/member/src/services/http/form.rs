@@ -2,7 +2,7 @@
 
 use proto::http::{Request, header};
 
-/// Where a request goes.
+/// A request's path and query.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Target {
     /// Unescaped.
@@ -17,7 +17,7 @@ pub(super) struct Form {
 }
 
 impl Target {
-    /// None for a path that cannot be unescaped, or is none.
+    /// Returns `None` if the path cannot be unescaped or is not absolute.
     pub(super) fn parse(target: &str) -> Option<Target> {
         let (path, query) = target.split_once('?').unwrap_or((target, ""));
         let path = unescape(path, false).ok().filter(|path| path.starts_with('/'))?;
@@ -62,14 +62,14 @@ impl Form {
         self.fields.iter().any(|(known, given)| known == name && given == value)
     }
 
-    /// 0 when it is not there; none when it is no number.
+    /// 0 if the field is absent; `None` if it is not a number.
     pub(super) fn number(&self, name: &str) -> Option<u64> {
         let Some(text) = self.get(name) else { return Some(0) };
         let digits = !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit());
         digits.then(|| text.parse().ok())?
     }
 
-    /// False when it is not there; none when it is neither true nor false.
+    /// False if the field is absent; `None` if it is not a boolean.
     pub(super) fn flag(&self, name: &str) -> Option<bool> {
         match self.get(name) {
             Some("1" | "t" | "T" | "TRUE" | "true" | "True") => Some(true),
@@ -80,7 +80,7 @@ impl Form {
 }
 
 /// # Errors
-/// Go's text about an escape that is none.
+/// Go's message for an invalid escape.
 fn unescape(text: &str, plus_is_space: bool) -> Result<String, String> {
     let bytes = text.as_bytes();
     let hex = |at: usize| bytes.get(at).and_then(|b| char::from(*b).to_digit(16));
@@ -101,7 +101,8 @@ fn unescape(text: &str, plus_is_space: bool) -> Result<String, String> {
         }
         at += 1;
     }
-    // Strings of the log are UTF-8 here; Go keeps other bytes, and shows them so in JSON.
+    // Strings in the log are UTF-8 here. Go keeps invalid bytes, but replaces them like this in
+    // JSON.
     Ok(String::from_utf8_lossy(&out).into_owned())
 }
 
@@ -137,12 +138,12 @@ mod tests {
         assert_eq!(read.get("value"), Some("a b&"));
         assert_eq!((read.get("x"), read.get("y"), read.get("z")), (Some(""), Some("1"), Some("é")));
         assert_eq!(read.get("w"), None);
-        // A DELETE's body is no form.
+        // The body of a DELETE is not parsed as a form.
         assert_eq!(form("DELETE", "value=a", "").expect("a form").get("value"), None);
     }
 
     #[test]
-    fn what_cannot_be_read_is_refused_in_go_s_words() {
+    fn malformed_queries_fail_with_go_error_messages() {
         for (query, text) in [
             ("a=%zz", "invalid URL escape \"%zz\""),
             ("a=%1", "invalid URL escape \"%1\""),

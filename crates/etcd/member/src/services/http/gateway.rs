@@ -1,7 +1,7 @@
-//! The gRPC gateway: `POST /v3/kv/put` and its like, in JSON (`embed/serve.go`; grpc-gateway's own rules).
+//! The gRPC gateway: `POST /v3/kv/put` and similar, in JSON (`embed/serve.go` and grpc-gateway).
 //!
-//! A call is turned into one of gRPC's and runs as such; its answer is turned back. A watch goes on for as
-//! long as its client does. Left out, and said so: locks, elections, and the database as JSON.
+//! Each request is converted to a gRPC call, and its response back to JSON. A watch runs until its
+//! client disconnects. Left out, with an explicit error: locks, elections and snapshots.
 
 use bytes::Bytes;
 use prost::Message as _;
@@ -17,7 +17,7 @@ use crate::services::proposals::To;
 use crate::services::routes::Services;
 use crate::services::{Caller, Then};
 
-/// Paths below `/v3/`, with the method that each means and since which release.
+/// Paths below `/v3/`, each with its gRPC method and the release that introduced it.
 const PATHS: [(&str, &str, Profile); 44] = [
     ("kv/range", method::kv::RANGE, Profile::V3_3),
     ("kv/put", method::kv::PUT, Profile::V3_3),
@@ -65,7 +65,7 @@ const PATHS: [(&str, &str, Profile); 44] = [
     ("auth/role/revoke", method::auth::ROLE_REVOKE_PERMISSION, Profile::V3_3),
 ];
 
-/// What the lab has not, though etcd's gateway has it.
+/// Paths that etcd's gateway serves and the lab does not.
 const ABSENT: [&str; 6] = [
     "lock/lock",
     "lock/unlock",
@@ -75,10 +75,10 @@ const ABSENT: [&str; 6] = [
     "maintenance/snapshot",
 ];
 
-/// A path of the gateway's in a release; None for any other.
+/// The path below this release's gateway prefix; `None` if the target is not for the gateway.
 fn below(profile: Profile, target: &str) -> Option<&str> {
     let path = target.split('?').next().unwrap_or(target);
-    // The one before is kept for a while.
+    // Each release still serves the previous prefix.
     let roots: &[&str] = match profile {
         Profile::V3_3 => &["/v3beta/", "/v3alpha/"],
         _ => &["/v3/", "/v3beta/"],
@@ -86,7 +86,7 @@ fn below(profile: Profile, target: &str) -> Option<&str> {
     roots.iter().find_map(|root| path.strip_prefix(root))
 }
 
-/// What is asked of gRPC.
+/// The gRPC call that a request translates to.
 struct Asked {
     method: &'static str,
     request: Bytes,
@@ -94,7 +94,7 @@ struct Asked {
 }
 
 impl Services {
-    /// A request by HTTP: the gateway's, or one of the others.
+    /// Routes an HTTP request to the gateway or to the other handlers.
     pub(in crate::services) fn http_call(
         &mut self,
         desk: &mut Desk<'_>,
@@ -130,7 +130,7 @@ impl Services {
         self.deliver(desk, to, answer);
     }
 
-    /// The head now, then a line for each response.
+    /// Sends the response head now, then one line per watch response.
     fn watch_in_json(
         &mut self,
         desk: &mut Desk<'_>,
@@ -158,13 +158,13 @@ impl Services {
     }
 }
 
-/// What a watch sends, as a line.
+/// Encodes a watch response as a JSON line.
 pub(super) fn watched(message: &[u8]) -> Bytes {
     let json = json::from_bytes("etcdserverpb.WatchResponse", message).unwrap_or_default();
     format!("{{\"result\":{json}}}\n").into()
 }
 
-/// What an answer of gRPC's is here.
+/// Converts a gRPC result to an HTTP response.
 pub(super) fn answered(
     profile: Profile,
     output: &str,
@@ -220,7 +220,7 @@ fn asked(
         text => serde_json::from_str(text).map_err(|error| invalid(syntax(text, &error)))?,
     };
     let (input, _) = json::method(method).unwrap_or_default();
-    // Since 3.6 a name that an enum does not have counts for nothing.
+    // Since 3.6 an unknown enum name is ignored.
     let strict = profile < Profile::V3_6;
     let message =
         json::to_bytes(input, &json, strict).map_err(|bad| invalid(wrong(profile, &text, &bad)))?;
@@ -257,7 +257,7 @@ fn refusal(profile: Profile, status: &Status) -> Page {
     Page::json(http, body)
 }
 
-/// A value that its field cannot have: jsonpb's words, and since 3.6 protojson's.
+/// The error for an invalid field value: jsonpb's message, or protojson's since 3.6.
 fn wrong(profile: Profile, text: &str, bad: &BadValue) -> String {
     if profile < Profile::V3_6 {
         return match (bad.of, profile) {
@@ -266,11 +266,11 @@ fn wrong(profile: Profile, text: &str, bad: &BadValue) -> String {
                 format!("unknown value {} for enum {of}", v2store::json_string(&bad.value))
             }
             (Some(of), _) => {
-                // The message and what lies in it are one name in Go.
+                // Go joins the names of a message and its nested type with an underscore.
                 let (package, name) = of.split_once('.').unwrap_or(("", of));
                 format!("unknown value {} for enum {package}.{}", bad.value, name.replace('.', "_"))
             }
-            // A text may hold a number: what is in it is read for one.
+            // A 64-bit number may be quoted, so the string's content is parsed as a number.
             (None, _) if bad.kind.ends_with("64") && bad.value.starts_with('"') => {
                 let c = bad.value.chars().nth(1).unwrap_or('"');
                 format!("invalid character '{c}' looking for beginning of value")
@@ -298,7 +298,7 @@ fn wrong(profile: Profile, text: &str, bad: &BadValue) -> String {
     )
 }
 
-/// What Go says of a text that is no JSON.
+/// Go's error message for invalid JSON.
 fn syntax(text: &str, error: &serde_json::Error) -> String {
     for literal in ["null", "true", "false"] {
         let same = text.bytes().zip(literal.bytes()).take_while(|(a, b)| a == b).count();

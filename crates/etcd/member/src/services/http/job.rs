@@ -1,8 +1,8 @@
-//! What changes v2's users and roles: several requests through the log, one after the other
-//! (`v2auth/auth.go`, `v2auth/auth_requests.go`).
+//! Changes to v2 users and roles, each a sequence of requests through the log (`v2auth/auth.go`,
+//! `v2auth/auth_requests.go`).
 //!
-//! First questions, then a decision, then writes. Before the first write of a process the directories
-//! are made, each by a request that may find its directory there.
+//! A job reads records, decides, and then writes. Before a process's first write it creates the
+//! auth directories, which may already exist.
 
 use std::collections::VecDeque;
 
@@ -19,7 +19,7 @@ use crate::services::desk::Desk;
 use crate::services::proposals::{To, Waiter};
 use crate::state::{Applied, PERMS};
 
-/// What somebody wants.
+/// The requested operation.
 pub(super) enum Op {
     Enable,
     Disable,
@@ -31,7 +31,7 @@ pub(super) enum Op {
     DeleteRole(String),
 }
 
-/// One change on its way.
+/// A change in progress.
 pub(super) struct Job {
     op: Op,
     stage: Stage,
@@ -42,22 +42,22 @@ enum Stage {
         found: Vec<Result<String, Failure>>,
     },
     Writing {
-        /// The first is under way.
+        /// The remaining writes; the first is in flight.
         left: VecDeque<Request>,
-        /// So many of them make directories.
+        /// How many of them create directories.
         ensuring: usize,
         page: Page,
     },
 }
 
 impl Op {
-    /// The next record to read by way of the log.
+    /// The next record to read through the log.
     fn question(&self, found: &[Result<String, Failure>]) -> Option<String> {
         match (self, found) {
             (Op::PutUser(user), []) if user.is_change() || user.may_be_known() => {
                 Some(format!("users/{}", user.user))
             }
-            // etcd looks whether the user is there, and then updates it by looking again.
+            // etcd checks that the user exists, then reads it again to update it.
             (Op::PutUser(user), [Ok(_)]) if !user.is_change() => {
                 Some(format!("users/{}", user.user))
             }
@@ -70,7 +70,7 @@ impl Op {
         }
     }
 
-    /// The last write did not go through.
+    /// The error to report when the last write failed.
     fn failure(&self, error: Error) -> Failure {
         let exists = error.code == Code::NodeExist;
         let failure = Failure::V2(error);
@@ -119,7 +119,7 @@ impl Http {
         None
     }
 
-    /// A request of the job's has been applied, or has failed.
+    /// Continues the job after one of its requests was applied or failed.
     pub(super) fn auth_step(
         &mut self,
         desk: &mut Desk<'_>,
@@ -192,7 +192,7 @@ impl Http {
     }
 }
 
-/// What to write, and what to answer when that is done.
+/// Returns the writes to make and the response to send afterwards.
 fn auth_decide(
     desk: &mut Desk<'_>,
     op: &Op,
@@ -265,7 +265,7 @@ fn decide_user(
     change.password = hash_v2_password(desk, &change.password);
     let new = change.with_root_role();
     let write = record(&path, new.to_json(), false);
-    // A user that comes with roles is made without looking, and etcd then forgets to say 201.
+    // A user with roles is created without a prior read, and etcd then returns 200 instead of 201.
     let status = if first.is_some() { 201 } else { 200 };
     Ok((vec![write], Page { status, ..shown(new) }))
 }
@@ -278,7 +278,7 @@ fn root_role_text() -> String {
     format!("Cannot modify role {ROOT}: is root role.")
 }
 
-/// What must be there before anything is written: three directories and a record.
+/// Three directories and a record that must exist before any other write.
 const DIRECTORIES: [&str; 4] = ["", "users", "roles", "enabled"];
 
 fn directory_request(name: &str) -> Request {
@@ -294,7 +294,7 @@ fn resource(method: &str, name: &str) -> Request {
     Request { method: method.into(), path, ..Request::default() }
 }
 
-/// Makes a record, or changes one that must be there.
+/// Creates a record, or updates one that must exist.
 fn record(name: &str, json: String, is_there: bool) -> Request {
     Request { val: json, prev_exist: Some(is_there), ..resource("PUT", name) }
 }

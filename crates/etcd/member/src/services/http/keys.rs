@@ -1,4 +1,4 @@
-//! `/v2/keys` (`v2http/client.go`; V4, V7 to V11, V13).
+//! `/v2/keys` (`v2http/client.go`).
 
 use prost::Message as _;
 use proto::etcdserverpb::Request;
@@ -15,10 +15,10 @@ use crate::state::Applied;
 
 const PREFIX: &str = "/v2/keys";
 
-/// A watch that waits for something to happen.
+/// A v2 watch that is waiting for an event.
 pub(super) struct Watching {
     pub(super) call: CallId,
-    /// The head of the answer, for a call that gets all of it at once; a stream has it already.
+    /// The response head of a unary call; a stream has already received it.
     head: Option<Page>,
 }
 
@@ -61,7 +61,7 @@ impl Http {
         }
     }
 
-    /// V9. A stream gets its head now, a call when there is something to say.
+    /// Starts a watch. A stream gets the response head now, a unary call with the first event.
     fn key_watch(&mut self, desk: &mut Desk<'_>, call: CallId, request: &Request) -> Answer {
         let (path, recursive) = (&request.path, request.recursive);
         let watch = desk.state.watch_v2(path, recursive, request.stream, request.since);
@@ -92,14 +92,14 @@ impl Http {
         None
     }
 
-    /// Tells who watches what has just been applied.
+    /// Sends the events that were just applied to their watchers.
     pub(in crate::services) fn tell_watchers(&mut self, desk: &mut Desk<'_>) {
         for notice in desk.state.take_v2_notices() {
             let Some(watching) = self.watching.get_mut(&notice.watcher) else { continue };
             let call = watching.call;
             let body = line(&notice.event);
             if let Some(mut head) = watching.head.take() {
-                // A call that asked for a stream gets what it can: the first event.
+                // A unary call gets only the first event, even if it requested a stream.
                 self.watching.remove(&notice.watcher);
                 desk.state.unwatch_v2(notice.watcher);
                 head.body = body;
@@ -114,7 +114,7 @@ impl Http {
         }
     }
 
-    /// A write, or a read by way of the log, is done.
+    /// Responds to an applied write or quorum read.
     pub(super) fn key_applied(
         &mut self,
         desk: &mut Desk<'_>,
@@ -139,8 +139,8 @@ impl Http {
     }
 }
 
-/// It may or may not be done: 300 with etcd's text. Where a request of v3's that never left says
-/// that its context's deadline passed, one of v2's has just timed out.
+/// The outcome is unknown: error code 300 with etcd's text. An unsent request reports "context
+/// deadline exceeded" in v3, but a plain timeout in v2.
 pub(super) fn key_failed(desk: &Desk<'_>, status: &Status) -> Page {
     let text = match status.message.as_str() {
         "context deadline exceeded" => error::timeout().message,
@@ -179,7 +179,7 @@ fn line(event: &Event) -> String {
     line
 }
 
-/// Users do not know of the namespace.
+/// Strips the internal key prefix, which clients never see.
 fn trimmed(error: Error) -> Error {
     let cause = error.cause.strip_prefix(KEYS_PREFIX).unwrap_or(&error.cause).to_owned();
     Error { cause, ..error }
@@ -239,7 +239,7 @@ fn parse(ask: &Ask<'_>, form: &Form, unix_ns: i64) -> Result<(Request, bool), Er
         prev_value: prev_value.unwrap_or("").into(),
         prev_index,
         prev_exist,
-        // Go's arithmetic: an end too far away is one long past, which is none (V7).
+        // Wraps as in Go: an expiry that overflows is far in the past, which means no expiry.
         expiration: ttl_s
             .map_or(0, |ttl_s| unix_ns.wrapping_add((ttl_s as i64).wrapping_mul(1_000_000_000))),
         wait,

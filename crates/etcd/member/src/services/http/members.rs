@@ -1,5 +1,5 @@
-//! `/v2/members` and `/v2/machines` (`membersHandler` of `v2http/client.go`). Changes go the way of
-//! v3's: the same checks, the same entries.
+//! `/v2/members` and `/v2/machines` (`membersHandler` of `v2http/client.go`). Changes use the same
+//! checks and log entries as in v3.
 
 use prost::Message as _;
 use proto::etcdserverpb::{
@@ -75,7 +75,7 @@ impl Http {
         request: &impl prost::Message,
     ) -> Answer {
         self.pending.insert(ask.call, pending);
-        // v3's users are not asked for by this API, and where they are on they let nobody in.
+        // This API passes no v3 credentials, so every change is denied while v3 auth is enabled.
         let caller = Caller { to: To::Http(ask.call), metadata: &Metadata::default() };
         let body = request.encode_to_vec().into();
         if let Err(status) = cluster::call(desk, caller, method, body) {

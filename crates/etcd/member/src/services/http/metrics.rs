@@ -1,8 +1,8 @@
-//! `/metrics`, in Prometheus' text format, with the names and the help texts of etcd's.
+//! `/metrics` in the Prometheus text format, with etcd's metric names and help texts.
 //!
-//! There is what a member of the lab can answer for: Raft, the store, the disk, leases, traffic and gRPC.
-//! Left out: what speaks of Go's runtime, of bbolt's inside, of snapshots' files and of the proxies that
-//! etcd has in the same program. Calls that never came are not listed, where etcd lists each with 0.
+//! Covers raft, the store, the disk, leases, traffic and gRPC. Left out: metrics of the Go runtime,
+//! bbolt internals, snapshot files and etcd's built-in proxies. Methods that were never called are
+//! omitted, whereas etcd lists each with 0.
 
 use std::fmt::Write as _;
 
@@ -35,7 +35,7 @@ const CODES: [&str; 17] = [
     "Unauthenticated",
 ];
 
-/// One metric with its values, each behind its labels.
+/// One metric, with a value per label set.
 struct Family {
     name: &'static str,
     help: &'static str,
@@ -69,7 +69,7 @@ impl Families {
         self.add(name, help, "histogram", lines);
     }
 
-    /// A family without a line is none.
+    /// A family without samples is omitted.
     fn add(
         &mut self,
         name: &'static str,
@@ -95,7 +95,7 @@ impl Families {
     }
 }
 
-/// Prometheus has floats alone.
+/// Prometheus values are always floats.
 trait Number {
     fn float(self) -> f64;
 }
@@ -151,8 +151,8 @@ pub(super) fn metrics(desk: &Desk<'_>, started_us: Micros) -> Page {
         "The latency distributions of commit called by backend.",
         &counters.backend_commit,
     );
-    // A real member's memory is that of its process. What stands for it here is what a member
-    // holds: its database, which etcd maps into memory, and the log that it has not compacted.
+    // etcd reports the memory of its process. The lab approximates it with the database, which etcd
+    // maps into memory, plus the uncompacted log.
     families.gauge(
         "process_resident_memory_bytes",
         "Resident memory size in bytes.",
@@ -354,7 +354,7 @@ fn calls(desk: &Desk<'_>, families: &mut Families) {
     for (method, calls) in &desk.counters.calls {
         let (service, name) =
             method.trim_start_matches('/').split_once('/').unwrap_or(("", method));
-        // A method that etcd does not have is none that it counts.
+        // etcd does not count unknown methods.
         if proto::json::method(method).is_none() {
             continue;
         }

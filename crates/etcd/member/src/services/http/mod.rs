@@ -1,10 +1,10 @@
 //! HTTP on the client URLs: `/version`, `/health`, `/metrics` and, with `--enable-v2`, API v2
-//! (`etcdserver/api/etcdhttp` and `etcdserver/api/v2http` of 3.4; rules V9 to V13).
+//! (`etcdserver/api/etcdhttp` and `etcdserver/api/v2http` of 3.4).
 //!
-//! A request is answered at once, or when its entry is applied, or, for a watch, when something
-//! happens. What a call waits for is [`Pending`]. Left out: `/debug`, and
-//! what the transport adds (`Date`, `Content-Length`). No reader of a stream is ever slow, so that none
-//! is dropped for it (V9).
+//! A request is answered at once, when its entry is applied or, for a watch, when an event occurs.
+//! [`Pending`] records the reason that a call is waiting. Left out: `/debug` and transport headers
+//! (`Date`, `Content-Length`). Stream readers are never slow here, so no watcher is dropped for
+//! lagging.
 
 mod access;
 mod auth;
@@ -40,25 +40,25 @@ use metrics::metrics;
 use probes::Findings;
 use stats::stats;
 
-/// What this member's HTTP side has to remember.
+/// The state of this member's HTTP handlers.
 pub(super) struct Http {
     pending: BTreeMap<CallId, Pending>,
-    /// By the store's number of the watcher.
+    /// By the store's watcher id.
     watching: BTreeMap<u64, Watching>,
-    /// This process has seen that the directories of v2's users are there.
+    /// This process has ensured that the v2 auth directories exist.
     auth_ensured: bool,
-    /// Watches whose responses are wanted in JSON.
+    /// Gateway watches, whose responses are encoded as JSON.
     in_json: BTreeSet<CallId>,
     started_us: Micros,
 }
 
-/// What a call waits for.
+/// The reason that a call is waiting.
 enum Pending {
-    /// A key's entry; without the node in the answer, if it was so asked.
+    /// The log entry of a key request; `no_value` omits the node from the response.
     Key {
         no_value: bool,
     },
-    /// A round through the log, which must not take longer.
+    /// A health check's quorum read, with its deadline.
     Health {
         deadline_us: Micros,
     },
@@ -79,15 +79,15 @@ enum Pending {
         deadline_us: Micros,
     },
     Auth(Box<Job>),
-    /// A call of gRPC's, whose answer is such a message.
+    /// A gateway call to gRPC; `output` is the type of the response message.
     Gateway {
         output: &'static str,
-        /// It is the only one of a stream.
+        /// The response is the single message of a stream.
         wraps: bool,
     },
 }
 
-/// One request, taken apart.
+/// A parsed HTTP request.
 struct Ask<'a> {
     call: CallId,
     metadata: &'a Metadata,
@@ -95,7 +95,7 @@ struct Ask<'a> {
     target: Target,
 }
 
-/// An answer on its way to becoming one.
+/// An HTTP response under construction.
 #[derive(Clone, Debug, Default)]
 struct Page {
     status: u32,
@@ -103,7 +103,7 @@ struct Page {
     body: String,
 }
 
-/// An answer to give now, or none when it comes later.
+/// An immediate response, or `None` if it is sent later.
 type Answer = Option<Page>;
 
 impl Http {
@@ -150,7 +150,7 @@ impl Page {
         Page::json(status, format!("{{\"message\":{}}}", v2store::json_string(message)))
     }
 
-    /// What is none of the errors that a handler knows.
+    /// The response for an error that the handler does not recognise.
     fn internal_error() -> Page {
         Page::message(500, "Internal Server Error")
     }
@@ -159,7 +159,7 @@ impl Page {
         Page::message(401, "Insufficient credentials")
     }
 
-    /// `v2error`'s own answer.
+    /// The response that `v2error` writes.
     fn v2_error(error: &v2store::Error) -> Page {
         let page = Page::json(error.code.status(), format!("{}\n", error.to_json()));
         page.with("X-Etcd-Index", error.index.to_string())
@@ -170,7 +170,7 @@ impl Page {
         self
     }
 
-    /// With the headers that every answer has, in Go's order.
+    /// Adds the headers that every response has, and sorts them as Go does.
     fn finish(mut self) -> Response {
         for (name, value) in [
             ("Access-Control-Allow-Headers", "accept, content-type, authorization"),
@@ -209,7 +209,7 @@ impl Http {
         }
     }
 
-    /// etcd's two muxes: what is there always, and what API v2 adds.
+    /// etcd's two muxes: the base endpoints and those of API v2.
     fn route(&mut self, desk: &mut Desk<'_>, ask: Ask<'_>) -> Answer {
         if ask.request.method == "OPTIONS" {
             return Some(Page { status: 200, ..Page::default() });
@@ -242,7 +242,7 @@ impl Http {
         }
     }
 
-    /// Sends an answer, whole.
+    /// Sends a complete response.
     fn respond(&mut self, desk: &mut Desk<'_>, call: CallId, page: Page) {
         self.pending.remove(&call);
         let response = page.finish().encode_to_vec().into();
@@ -259,7 +259,7 @@ impl Http {
         desk.reply(call, Ok(Bytes::new()));
     }
 
-    /// The entry of a call was applied: one of v2's.
+    /// Handles the applied v2 entry of a call.
     pub(super) fn applied(
         &mut self,
         desk: &mut Desk<'_>,
@@ -280,7 +280,7 @@ impl Http {
         }
     }
 
-    /// Something else came of a call: a membership change, a read, or a time-out.
+    /// Handles any other result of a call: a membership change, a read or a timeout.
     pub(super) fn answered(
         &mut self,
         desk: &mut Desk<'_>,
@@ -301,7 +301,7 @@ impl Http {
             }
             Some(Pending::Gateway { output, wraps }) => {
                 let result = match result {
-                    // An unknown lease is one that has no time left.
+                    // A keep-alive for an unknown lease reports a TTL of 0.
                     Err(status) if wraps && status == proto::error::lease_not_found() => {
                         Ok(Body::default())
                     }
@@ -321,7 +321,7 @@ impl Http {
         self.respond(desk, call, page);
     }
 
-    /// Gives up what has its own time-out.
+    /// Fails the calls whose deadline has passed.
     pub(super) fn tick(&mut self, desk: &mut Desk<'_>) {
         let over: Vec<CallId> = self
             .pending
@@ -342,7 +342,7 @@ impl Http {
         }
     }
 
-    /// What a watch sends to whoever asked for it in this way.
+    /// Encodes a watch response: JSON for a gateway watch, otherwise unchanged.
     pub(super) fn watched(&self, call: CallId, message: Bytes) -> Bytes {
         if self.in_json.contains(&call) { gateway::watched(&message) } else { message }
     }
@@ -366,7 +366,7 @@ fn cluster_id_text(desk: &Desk<'_>) -> String {
     format!("{:x}", desk.cluster_id)
 }
 
-/// Where users are on, the refusal is as good as an answer.
+/// With auth enabled, a denied read still shows that the member is healthy.
 fn of_health(read: Result<Body, Status>) -> Result<(), Status> {
     let refusals = [proto::error::user_empty(), proto::error::permission_denied()];
     match read {
@@ -375,7 +375,7 @@ fn of_health(read: Result<Body, Status>) -> Result<(), Status> {
     }
 }
 
-/// Go's mux sends who asks for a path that is not clean to the one that is.
+/// Redirects a non-canonical path to its cleaned form, as Go's mux does.
 fn redirect(target: &Target) -> Option<Page> {
     let mut clean = v2store::clean_path(&target.path);
     if target.path.ends_with('/') && clean != "/" {

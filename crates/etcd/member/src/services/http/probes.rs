@@ -1,7 +1,7 @@
-//! `/livez` and `/readyz` of 3.6, which a kubelet asks (K6, `etcdhttp/health.go`).
+//! `/livez` and `/readyz` of 3.6, which the kubelet probes (`etcdhttp/health.go`).
 //!
-//! Checks come in the order in which etcd names them in its source; its own order is by chance. Left out:
-//! what the metrics count of them.
+//! Checks are reported in the order of etcd's source; etcd's own order is random. Left out: the
+//! metrics for these checks.
 
 use auth::AuthInfo;
 use proto::etcdserverpb::{AlarmType, RangeRequest};
@@ -17,7 +17,7 @@ const READYZ: [&str; 4] = ["data_corruption", LOCAL_READ, AGREED_READ, "non_lear
 const LOCAL_READ: &str = "serializable_read";
 const AGREED_READ: &str = "linearizable_read";
 
-/// A line for each check. The one that takes time has its place kept.
+/// One line per check, with a position reserved for the asynchronous one.
 #[derive(Debug, Default)]
 pub(super) struct Findings {
     lines: String,
@@ -34,7 +34,7 @@ impl Findings {
         }
     }
 
-    /// What the read came to.
+    /// Adds the result of the linearizable read and builds the response.
     pub(super) fn close(mut self, result: Result<(), String>) -> Page {
         if let Some(at) = self.open_at {
             self.lines.insert_str(at, &Self::line(AGREED_READ, result));
@@ -85,7 +85,7 @@ impl Http {
         let deadline_us = desk.now + desk.flags.request_timeout_us();
         self.pending.insert(ask.call, Pending::Probe { deadline_us, findings });
         let range = RangeRequest { keys_only: true, limit: 1, ..RangeRequest::default() };
-        // etcd asks as root.
+        // etcd does this read as root.
         desk.read_later(To::Http(ask.call), What::Range(range, AuthInfo::default()));
         None
     }

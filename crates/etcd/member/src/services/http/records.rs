@@ -1,7 +1,8 @@
-//! v2's users and roles: what stands under `/2`, and how grants change it (`etcdserver/api/v2auth`;
-//! V12). They have nothing to do with v3's.
+//! v2 users and roles: their records under `/2`, and how grants change them
+//! (`etcdserver/api/v2auth`). They are independent of v3 auth.
 //!
-//! Lists that Go has as nil are none here, because etcd writes them so and compares them so.
+//! A list that is nil in Go is `None` here, because etcd encodes and compares nil and empty lists
+//! differently.
 
 use serde_json::Value;
 use v2store::json_string;
@@ -18,7 +19,7 @@ type List = Option<Vec<String>>;
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct User {
     pub(super) user: String,
-    /// In a request as it was typed, in a record hashed.
+    /// Plain text in a request, hashed in a stored record.
     pub(super) password: String,
     pub(super) roles: List,
     pub(super) grant: Vec<String>,
@@ -40,13 +41,13 @@ pub(super) struct Permissions {
     pub(super) write: List,
 }
 
-/// Why a request of v2's users is refused.
+/// The error of a v2 auth request.
 #[derive(Clone, Debug)]
 pub(super) enum Failure {
-    /// Status and text, to which `auth: ` belongs.
+    /// HTTP status and message, without the `auth: ` prefix.
     Auth(u32, String),
     V2(v2store::Error),
-    /// What the client learns nothing of.
+    /// An internal error whose details are hidden from the client.
     Server,
 }
 
@@ -61,7 +62,7 @@ impl Failure {
 }
 
 impl User {
-    /// None for what is no JSON of a user.
+    /// Returns `None` if the JSON is not a valid user.
     pub(super) fn read(json: &[u8]) -> Option<User> {
         let object: Value = serde_json::from_slice(json).ok().filter(Value::is_object)?;
         Some(User {
@@ -73,7 +74,7 @@ impl User {
         })
     }
 
-    /// As it is stored, or shown without a password.
+    /// The JSON for storage or a response; an empty password is omitted.
     pub(super) fn to_json(&self) -> String {
         let password = match self.password.as_str() {
             "" => String::new(),
@@ -83,7 +84,7 @@ impl User {
         format!("{{\"user\":{user}{password},\"roles\":{roles}}}")
     }
 
-    /// The user `root` has the role `root`, whatever is written down.
+    /// The user `root` always has the role `root`, regardless of its record.
     pub(super) fn with_root_role(mut self) -> User {
         if self.user == ROOT && !self.has_role(ROOT) {
             self.roles.get_or_insert_default().push(ROOT.into());
@@ -95,7 +96,7 @@ impl User {
         self.roles.iter().flatten().any(|role| role == name)
     }
 
-    /// What the user becomes by a request whose password is hashed already.
+    /// The user after applying a change whose password is already hashed.
     pub(super) fn merge(&self, change: &User) -> Result<User, Failure> {
         let mut roles = self.roles.clone().unwrap_or_default();
         for role in &change.grant {
@@ -122,14 +123,14 @@ impl User {
 }
 
 impl Role {
-    /// One that may do everything: root always, guest when auth is first enabled.
+    /// A role with full access: root always, and guest when auth is first enabled.
     pub(super) fn full(name: &str) -> Role {
         let all = || Some(vec!["/*".to_owned()]);
         let permissions = Permissions { read: all(), write: all() };
         Role { role: name.into(), permissions, ..Role::default() }
     }
 
-    /// None for what is no JSON of a role.
+    /// Returns `None` if the JSON is not a valid role.
     pub(super) fn read(json: &[u8]) -> Option<Role> {
         let object: Value = serde_json::from_slice(json).ok().filter(Value::is_object)?;
         let optional = |value: &Value| match value {
@@ -152,12 +153,12 @@ impl Role {
         )
     }
 
-    /// Whether a request changes a role, and does not make one.
+    /// Whether a request updates a role rather than creating one.
     pub(super) fn is_change(&self) -> bool {
         [&self.grant, &self.revoke].into_iter().flatten().any(|p| !p.is_empty())
     }
 
-    /// What the role becomes by a request.
+    /// The role after applying a change.
     pub(super) fn merge(&self, change: &Role) -> Result<Role, Failure> {
         let mut permissions = self.permissions.clone();
         if let Some(grant) = &change.grant {
@@ -175,7 +176,7 @@ impl Role {
         Ok(Role { role: self.role.clone(), permissions, ..Role::default() })
     }
 
-    /// V12: whether the role lets somebody at a key, or at everything below it.
+    /// Whether the role grants access to a key or, if `recursive`, to everything below it.
     pub(super) fn has_access(&self, key: &str, recursive: bool, write: bool) -> bool {
         if self.role == ROOT {
             return true;
@@ -216,7 +217,7 @@ fn granted(known: &List, more: &List, kind: &str) -> Result<List, Failure> {
     Ok(Some(list))
 }
 
-/// What was never granted is no mistake here.
+/// Revoking a permission that was never granted is not an error.
 fn revoked(known: &List, less: &List) -> List {
     let mut list = known.clone().unwrap_or_default();
     list.retain(|pattern| !less.iter().flatten().any(|gone| gone == pattern));
@@ -248,7 +249,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn roles_let_at_their_keys() {
+    fn roles_grant_access_to_matching_keys() {
         let role = Role::read(br#"{"role":"r","permissions":{"kv":{"read":["/a","/d/*",""]}}}"#);
         let role = role.expect("a role");
         for (key, recursive, write, access) in [

@@ -1,6 +1,6 @@
-//! `/v2/stats`: what a member says of itself, of its store and, as leader, of its followers
-//! (`etcdserver/api/v2stats`). Left out: rates, which are no whole numbers, and the followers'
-//! latencies, which are the time that writing to a stream takes: nothing, in virtual time.
+//! `/v2/stats`: statistics of the member, its store and, on the leader, its followers
+//! (`etcdserver/api/v2stats`). Left out: rates, which are not integers, and follower latencies,
+//! which measure stream writes and are zero in virtual time.
 
 use super::{Ask, Page};
 use crate::Micros;
@@ -49,7 +49,7 @@ fn leader_stats(desk: &Desk<'_>) -> String {
     let mut followers: Vec<String> = others
         .map(|member| {
             let success = desk.raft.appends_sent().get(&member.id).copied().unwrap_or(0);
-            // Go's float of 1<<63 stands in the minimum until there is one.
+            // Until the first sample, etcd's minimum is 1<<63 as a float.
             let minimum = if success == 0 { "9223372036854776000" } else { "0" };
             format!(
                 "\"{:x}\":{{\"latency\":{{\"current\":0,\"average\":0,\

@@ -1,4 +1,4 @@
-//! Bounds the memory of `jq.wasm`: a program that wants more ends its instance.
+//! Limits the memory of `jq.wasm`. A program that exceeds the limit traps its instance.
 
 const MEMORY_BYTES_MAX: u32 = 512 << 20;
 

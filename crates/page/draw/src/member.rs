@@ -1,4 +1,4 @@
-//! A member's disc with all its signs, and the place of one that never started.
+//! Draws a member's disc with its symbols, and the placeholder for a member that never started.
 
 use crate::camp::absent_name;
 use crate::cluster::{Cluster, Standing};
@@ -52,7 +52,7 @@ pub(crate) fn draw(
     Some(Group { sign, title, opacity: 1.0, items })
 }
 
-/// `c0` of `controller-0`: the first letter of each part, and its number.
+/// Abbreviates `controller-0` to `c0`: each part's first letter and trailing number.
 pub(crate) fn initials(name: &str) -> String {
     let parts = name.split(|c: char| !c.is_alphanumeric()).filter(|part| !part.is_empty());
     let short = |part: &str| {
@@ -86,17 +86,17 @@ fn disc(member: &MemberView, now: u64, at: Point, r: f64, starting: bool) -> Vec
     items
 }
 
-/// The election timer: an arc that shrinks from the drawn limit (a tick mark) to the top.
+/// The election timer: an arc that shrinks from the randomised timeout (a tick mark) to the top.
 fn timer(member: &MemberView, cluster: &Cluster, at: Point, r: f64) -> Vec<Item> {
     let limit = member.election_timeout_ticks;
     let runs = matches!(member.status, Status::Running | Status::Paused);
     let waits = member.role != Role::Leader && cluster.standing(member) == Standing::Voter;
-    // Who has no vote never campaigns, whatever its clock says.
+    // Non-voters never campaign, regardless of their timer.
     if !runs || limit == 0 || !waits {
         return Vec::new();
     }
-    // One scale for all members: the whole circle is the longest limit that etcd can draw,
-    // twice the election timeout less one tick.
+    // One scale for all members: a full circle is etcd's longest randomised timeout, twice the
+    // election timeout minus one tick.
     let limits = cluster.members.iter().map(|m| m.election_timeout_ticks);
     let longest = limits.max().unwrap_or(0).max(20);
     let left = limit.saturating_sub(member.election_elapsed_ticks);
@@ -114,10 +114,10 @@ fn timer(member: &MemberView, cluster: &Cluster, at: Point, r: f64) -> Vec<Item>
     ]
 }
 
-/// From petal to petal.
+/// The distance between petals.
 const PETAL: f64 = 21.0;
 
-/// One petal for each voter around a campaigning member, turned toward that voter.
+/// One petal (a vote marker) per voter around a campaigning member, pointing towards that voter.
 fn petals(member: &MemberView, cluster: &Cluster, place: &Place, spot: Spot) -> Vec<Item> {
     let campaigns = matches!(member.role, Role::Candidate | Role::PreCandidate);
     if !campaigns || member.status != Status::Running {
@@ -132,7 +132,7 @@ fn petals(member: &MemberView, cluster: &Cluster, place: &Place, spot: Spot) -> 
     let shade = shade(spot.captions.beside, place.radius, reach);
     let gap = PETAL.min(2.0 * (PI - shade.1) * reach / voters.len().max(1) as f64);
     let angles = beside_captions(voters.iter().map(toward).collect(), shade, gap / reach);
-    // Where they are crowded, their fill has to do.
+    // Crowded petals show the vote only by their fill.
     let is_crowded = gap < PETAL || spot.petals < PETALS;
     let r = if is_crowded { 5.0 } else { 8.0 };
     let mut items = Vec::new();
@@ -157,16 +157,16 @@ fn petals(member: &MemberView, cluster: &Cluster, place: &Place, spot: Spot) -> 
     items
 }
 
-/// Turns petals that would cover the captions, or each other, just far enough. Captions take `half` on both
-/// sides of their middle.
+/// Rotates petals just enough to clear the captions and each other. The captions span `half` on
+/// each side of `middle`.
 fn beside_captions(angles: Vec<f64>, (middle, half): (f64, f64), gap: f64) -> Vec<f64> {
-    // Angles count from where the captions end, clockwise to where they begin.
+    // Measure angles clockwise from the end of the captions to their start.
     let (start, whole) = (middle + half, 2.0 * (PI - half));
     let mut order: Vec<(usize, f64)> = Vec::new();
     for (index, angle) in angles.iter().enumerate() {
         let turns = (angle - start) / (2.0 * PI);
         let from = (turns - turns.floor()) * 2.0 * PI;
-        // Beyond both ends: to the nearer one.
+        // Clamp an angle inside the captions to the nearer end.
         let angle = if from <= whole {
             from
         } else if from - whole < 2.0 * PI - from {
@@ -174,7 +174,7 @@ fn beside_captions(angles: Vec<f64>, (middle, half): (f64, f64), gap: f64) -> Ve
         } else {
             0.0
         };
-        // Sorted as they come: there are seven at most, and a sort takes 4 KB.
+        // Insertion sort: there are at most seven, and the standard sort adds 4 KB of code.
         let place = order.partition_point(|(_, other)| *other <= angle);
         order.insert(place, (index, angle));
     }
@@ -250,7 +250,7 @@ fn status_sign(member: &MemberView, at: Point, r: f64, starting: bool) -> Vec<It
     }
 }
 
-/// Words beside a disc can be pressed like the disc, and so can what is between them.
+/// A hit area that makes side captions, and the gap to the disc, clickable.
 fn reach(captions: &[Item], spot: Spot) -> Option<Item> {
     let boxes = || captions.iter().filter_map(Item::text_box);
     let far = match spot.captions.beside {
@@ -287,7 +287,7 @@ fn captions(
         Status::Crashed => "role bad",
         _ => "role muted",
     };
-    // Its release is news where there are several, or where somebody has installed it.
+    // Show the version if members differ, or if the user installed it on a machine.
     let is_other = |other: &&MemberView| other.version != member.version;
     let is_news = !member.machine.is_empty() || cluster.members.iter().any(is_other);
     let release = Some(member.version.as_str()).filter(|version| is_news && !version.is_empty());
@@ -301,17 +301,17 @@ fn captions(
         vec![both, less, format!("{commit} \u{b7} {applied}")]
     };
     let indexes = joined(&[(release, None), (None, None)], &indexes);
-    // What the disc cuts short is told in full beside it, where there is room.
+    // If the name does not fit in the disc, show it in the caption when there is space.
     let is_cut = Style::of("name").width(&member.name) > 2.0 * place.radius - 4.0;
     let name = is_cut.then_some(member.name.as_str());
-    // Where there is no second line, the first one has the release.
+    // Without a second line, the version goes on the first.
     let after = release.filter(|_| place.indexes <= 0.0);
     let first = joined(&[(name, after), (None, after), (name, None), (None, None)], &first);
     let first = caption(class, spot, 0.0, spot.captions.width, &first);
     first.into_iter().chain(caption("indexes", spot, LINE, place.indexes, &indexes)).collect()
 }
 
-/// Each of these words between what may stand before and after them, in that order of choice.
+/// Every combination of a (prefix, suffix) pair and a text, in order of preference.
 fn joined(around: &[(Option<&str>, Option<&str>)], words: &[String]) -> Vec<String> {
     let join = |(before, after): &(Option<&str>, Option<&str>), words: &String| {
         let parts = before.iter().copied().chain([words.as_str()]).chain(*after);
@@ -330,7 +330,7 @@ fn caption(class: &str, spot: Spot, down: f64, width: f64, texts: &[String]) -> 
     line(&format!("{class}{anchor}"), spot.captions.at, down, width, texts)
 }
 
-/// Why it does not run, in more words and in fewer: without the signal's name.
+/// Why a member is not running: the full reason, then one without the signal name.
 fn why(status: &str, member: &MemberView, language: &Language) -> Vec<String> {
     [words::reason(member, language), words::short_reason(member, language)]
         .iter()
@@ -338,7 +338,7 @@ fn why(status: &str, member: &MemberView, language: &Language) -> Vec<String> {
         .collect()
 }
 
-/// What a running member is, in more words and in fewer.
+/// The role captions of a running member, longest first.
 fn in_words(member: &MemberView, cluster: &Cluster, language: &Language) -> Vec<String> {
     let role = member.role.as_str();
     let all: &[&'static str] = match cluster.standing(member) {
@@ -355,7 +355,7 @@ fn in_words(member: &MemberView, cluster: &Cluster, language: &Language) -> Vec<
     all.iter().map(|text| language.say(text).into()).collect()
 }
 
-/// Words under the middle of a disc, if any of these fit; numbers are never cut short.
+/// The first of `texts` that fits, centred below `at`. Numbers are never truncated.
 fn line(class: &str, at: Point, down: f64, width: f64, texts: &[String]) -> Option<Item> {
     let style = Style::of(class);
     let is_number = class.starts_with("in-term") || class.starts_with("indexes");
@@ -363,7 +363,7 @@ fn line(class: &str, at: Point, down: f64, width: f64, texts: &[String]) -> Opti
     Some(text(class, at.x, at.y + down, fits?))
 }
 
-/// The place of a member that the cluster counts and nobody started.
+/// The placeholder for a member that is in the configuration but never started.
 pub(crate) fn absent(peer: &PeerView, place: &Place, view: &View) -> Option<Group> {
     let spot = *place.spot(&absent_name(peer.id))?;
     let at = spot.at;

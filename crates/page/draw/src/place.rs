@@ -1,9 +1,9 @@
-//! Where things stand: each camp on a ring in a cell of its own, the client outside it.
+//! Layout: each camp is a ring in its own cell, with the client outside.
 //!
-//! Words must not lie over each other, for any number of members in any state. So their widths are
-//! estimated ([`crate::measure`]). In a large pane everything is drawn larger; in one that is too small for what
-//! has to be said, smaller: the layout is made for another pane of the same shape, and the page's view box
-//! fits it to the real one.
+//! Text must never overlap, for any number of members in any state, so its width is estimated
+//! ([`crate::measure`]). The diagram is scaled up in a large pane and down in one too small for its
+//! text. The layout is computed for a pane with the same aspect ratio, and the page's view box
+//! scales it to the real one.
 
 use crate::View;
 use crate::camp::Camp;
@@ -50,7 +50,7 @@ impl Cell {
     }
 }
 
-/// The layout of one picture.
+/// The layout of one diagram.
 pub(crate) struct Place {
     pub(crate) width: f64,
     pub(crate) height: f64,
@@ -59,18 +59,19 @@ pub(crate) struct Place {
     /// One for each camp, in their order.
     pub(crate) grounds: Vec<Ground>,
     pub(crate) dividers: Vec<Divider>,
-    /// Room for the second line of captions; the same for all members, so that all have it or none.
+    /// The width for the second caption line. It is the same for all members, so that all or none
+    /// show it.
     pub(crate) indexes: f64,
-    /// Where the client's last call is told, from its start, and the room for it.
+    /// The start point and available width of the caption for the client's last call.
     pub(crate) call: (Point, f64),
-    /// How well cells suit their camps; more is better.
+    /// How well the cells fit their camps. Higher is better.
     fit: f64,
-    /// By name. There are few: a map takes 6 KB more than looking through them.
+    /// Keyed by name. There are few, and a map would add 6 KB of code.
     spots: Vec<(String, Spot)>,
     client: Point,
 }
 
-/// Where one camp stands.
+/// The layout of one camp.
 pub(crate) struct Ground {
     pub(crate) cell: Cell,
     pub(crate) ring: Ring,
@@ -80,7 +81,7 @@ pub(crate) struct Ground {
 pub(crate) struct Divider {
     pub(crate) from: Point,
     pub(crate) to: Point,
-    /// Both belong to one cluster, and this is where it was cut.
+    /// Whether it separates two sides of a partition of one cluster.
     pub(crate) is_cut: bool,
 }
 
@@ -90,13 +91,13 @@ pub(crate) struct Ring {
     pub(crate) center: Point,
     pub(crate) rx: f64,
     pub(crate) ry: f64,
-    /// How many stand on it.
+    /// The number of members on the ring.
     pub(crate) count: u32,
-    /// There is no room for a ring: they stand side by side.
+    /// There is no space for a ring, so the members are in a row.
     pub(crate) is_row: bool,
 }
 
-/// Where one member stands.
+/// The position of one member.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Spot {
     pub(crate) at: Point,
@@ -105,57 +106,57 @@ pub(crate) struct Spot {
     pub(crate) captions: Captions,
     /// How far beyond its disc its petals reach.
     pub(crate) petals: f64,
-    /// Which camp it stands in, and of which cluster that is.
+    /// The indexes of its camp and cluster.
     camp: (usize, usize),
 }
 
-/// Room above the topmost disc for its crown, and below the lowest for one line of captions.
+/// The space above the top disc for its crown, and below the bottom one for a caption line.
 const ABOVE: f64 = 32.0;
 const BELOW: f64 = 34.0;
-/// Room below the ring itself.
+/// The space below the ring itself.
 const EDGE: f64 = 8.0;
-/// Lanes of the two directions of a link stand this far from its middle.
+/// The offset of each of a link's two lanes from its centre line.
 pub(crate) const LANE: f64 = 5.0;
 /// A link ends this far from a disc, outside the election timer.
 const GAP: f64 = 15.0;
-/// From line to line of a camp's own words.
+/// The line height of a camp's captions.
 pub(crate) const CAMP_LINE: f64 = 20.0;
-/// Between a camp's cell and its words and edge.
+/// The padding inside a camp's cell.
 pub(crate) const INSET: f64 = 6.0;
 
-/// A pane of this size is drawn as it is, a larger one enlarged.
+/// A pane of this size is drawn at scale 1. Larger panes are scaled up.
 const PLAIN: (f64, f64) = (560.0, 380.0);
-/// A smaller one is drawn as one of this size.
+/// The minimum pane size for layout.
 const LEAST: (f64, f64) = (240.0, 112.0);
-/// How much larger than that a pane may be laid out, least first.
+/// The factors by which the layout may exceed the pane, smallest first.
 const SCALES: [f64; 11] = [1.0, 1.08, 1.16, 1.25, 1.4, 1.6, 1.9, 2.3, 2.8, 3.5, 4.4];
-/// So many of those leave words a good size.
+/// The number of `SCALES` that keep text comfortably readable.
 const GOOD: usize = 4;
-/// How much wider than high a ring may be, least first: a flat pane gets a flat ring before its
-/// words shrink.
+/// The aspect ratios allowed for a ring, smallest first. A flat pane flattens the ring before it
+/// shrinks the text.
 const STRETCHES: [f64; 3] = [1.7, 2.3, 3.0];
 
-/// What one layout tries.
+/// The parameters of one layout attempt.
 #[derive(Clone, Copy)]
 struct Try {
-    /// Of the pane that the layout is made for.
+    /// The size of the pane to lay out.
     size: (f64, f64),
     stretch: f64,
-    /// Columns that camps stand in.
+    /// The number of columns of camps.
     columns: usize,
-    /// Its radius is still to be found.
+    /// Its `radius` is computed later.
     room: Room,
 }
 
 impl Place {
-    /// The first layout in which all that is usually said has its room. Before words get small, the indexes
-    /// below members are given up, and petals stand closer.
+    /// The first layout that fits all the usual captions. Before shrinking text, it drops the index
+    /// line below members and moves petals closer.
     pub(crate) fn new(camps: &[Camp], view: &View) -> Place {
         let (width, height) = (view.width.max(LEAST.0), view.height.max(LEAST.1));
         let zoom = (width / PLAIN.0).min(height / PLAIN.1).max(1.0);
         let words = [1, 2].map(|lines| room::usual(lines, &view.language));
         let good = &SCALES[..GOOD];
-        // With up to three there is no other upper member than the topmost.
+        // With up to three members, only the top one is in the upper half.
         let has_more = camps.iter().any(|camp| camp.names.len() > 3);
         let widths: &[bool] = if has_more { &[true, false] } else { &[false] };
         for (scales, lines) in [(good, 2), (good, 1), (&SCALES[GOOD..], 1)] {
@@ -179,7 +180,7 @@ impl Place {
         Place::laid_out(camps, Try { size, stretch: STRETCHES[0], columns, room }).0
     }
 
-    /// The best roomy layout with the least stretch.
+    /// The best layout that fits, with the least stretch.
     fn stretched(camps: &[Camp], size: (f64, f64), room: Room) -> Option<Place> {
         for stretch in STRETCHES {
             let at = |columns| Place::laid_out(camps, Try { size, stretch, columns, room });
@@ -196,7 +197,7 @@ impl Place {
         None
     }
 
-    /// A layout, and whether everything in it has its room.
+    /// A layout, and whether everything in it fits.
     fn laid_out(camps: &[Camp], shape: Try) -> (Place, bool) {
         let Try { size: (width, height), stretch, columns, mut room } = shape;
         let pane = Cell { x: 0.0, y: 0.0, width, height };
@@ -243,7 +244,7 @@ impl Place {
         self.spot(name).map(|spot| spot.at)
     }
 
-    /// Whether a cut has parted these two members of one cluster for good.
+    /// Whether two members of one cluster are on different sides of a partition.
     pub(crate) fn are_parted(&self, from: &str, to: &str) -> bool {
         let camps = self.spot(from).zip(self.spot(to)).map(|(a, b)| (a.camp, b.camp));
         camps.is_some_and(|(a, b)| a.0 != b.0 && a.1 == b.1)
@@ -253,7 +254,7 @@ impl Place {
         self.client
     }
 
-    /// The lane on which messages go from one to the other: on the right of the way.
+    /// The lane for messages from `from` to `to`, on the right of the direction of travel.
     pub(crate) fn lane(&self, from: &str, to: &str) -> Option<(Point, Point)> {
         let is_member = |name: &str| self.spot(name).is_some();
         let (a, b) = (self.end(from)?, self.end(to)?);
@@ -265,21 +266,21 @@ impl Place {
         Some((start, end))
     }
 
-    /// Whoever is not a member is drawn at the client's place.
+    /// Non-members are drawn at the client's position.
     fn end(&self, name: &str) -> Option<Point> {
         if name.is_empty() { None } else { Some(self.member(name).unwrap_or(self.client)) }
     }
 }
 
 impl Ring {
-    /// The ring of so many discs that fills a cell, at most so much wider than high.
+    /// The ring of `count` discs that fills a cell, with an aspect ratio of at most `stretch`.
     fn new(cell: Cell, count: u32, room: Room, stretch: f64) -> Ring {
         let Room { radius, words, lines, is_wide, .. } = room;
         let many = f64::from(count.max(1));
         let below = if lines < 2 { BELOW } else { BELOW + room::LINE };
         let free = (cell.height - 2.0 * radius - ABOVE - below).max(0.0);
         let is_row = count == 2 || (count > 2 && free < 1.5 * radius);
-        // The lowest member of an odd ring stands above the ring's lowest point.
+        // The lowest members of an odd ring are above the ring's lowest point.
         let lowest = if count % 2 == 1 && count > 1 { sin_cos(PI / many).1 } else { 1.0 };
         // The ring itself stays within the cell, too.
         let whole = (cell.height - radius - ABOVE - EDGE) / 2.0;
@@ -289,7 +290,7 @@ impl Ring {
             false => (radius + PETALS).max(words / 2.0 + 5.0),
         };
         let rx = (cell.width / 2.0 - side).min(ry * stretch).max(40.0);
-        // A narrow pane gets no needle: what height is left over goes above and below.
+        // Limit the ring's height in a narrow pane, and centre it vertically.
         let (full, ry) = (ry, ry.min(rx * 1.35));
         let slack = (full - ry) * (1.0 + lowest) / 2.0;
         let down = if is_row || count == 1 { free / 2.0 } else { ry + slack };
@@ -302,19 +303,19 @@ impl Ring {
         2.0 * PI * f64::from(index) / f64::from(self.count.max(1)) - PI / 2.0
     }
 
-    /// The direction of that angle, as a point at a distance of one.
+    /// The unit vector of that angle.
     pub(crate) fn out(&self, index: u32) -> Point {
         let (sin, cos) = sin_cos(self.angle(index));
         Point { x: cos, y: sin }
     }
 
     pub(crate) fn at(&self, index: u32) -> Point {
-        // One member alone stands in the middle: a ring of one says nothing.
+        // A single member is centred, since a ring of one is meaningless.
         if self.count <= 1 {
             return self.center;
         }
         if self.is_row {
-            // Beside the client, where they would stand below it.
+            // Shift the row to the right of the client if they would overlap.
             let Cell { x, width, .. } = self.cell;
             let taken = if x < 84.0 && self.center.y < 130.0 { 84.0 - x } else { 0.0 };
             let part = (f64::from(index) + 0.5) / f64::from(self.count);
@@ -333,7 +334,7 @@ fn radius(cell: Cell, count: u32, lines: u32) -> f64 {
         _ => 0.08,
     };
     let least = cell.width.min(cell.height);
-    // A low pane has a row of them.
+    // A low pane shows the members in a row.
     let row = (cell.height - ABOVE - BELOW - room::LINE * f64::from(lines - 1)) / 2.0;
     (least * part).max(row.min(26.0))
 }
@@ -386,8 +387,8 @@ fn grid(pane: Cell, camps: &[Camp], columns: usize) -> (Vec<Cell>, Vec<Divider>)
     (cells, dividers)
 }
 
-/// Sine and cosine, by their series within half a turn of zero: exact to far less than a pixel. Those of
-/// the standard library bring tables for angles of any size, which take 7 KB.
+/// Sine and cosine by Taylor series on [-π, π], accurate to far less than a pixel. The standard
+/// library's versions add 7 KB of tables for large angles.
 fn sin_cos(angle: f64) -> (f64, f64) {
     let angle = angle - 2.0 * PI * (angle / (2.0 * PI)).round();
     let (mut sin, mut cos, mut term) = (0.0, 0.0, 1.0);
@@ -403,8 +404,8 @@ fn sin_cos(angle: f64) -> (f64, f64) {
     (sin, cos)
 }
 
-/// A number in a drawing: at most one decimal. Without the formatter of floats: nothing else in the page
-/// needs it, and it is large (`FIGURES.md`, sizes).
+/// Formats a coordinate with at most one decimal. Avoids the float formatter, which is large and
+/// otherwise unused in the page (`FIGURES.md`, sizes).
 pub fn num(value: f64) -> String {
     let tenths = (value * 10.0).round() as i64;
     let sign = if tenths < 0 { "-" } else { "" };
@@ -438,7 +439,7 @@ pub(crate) fn arc(center: Point, rx: f64, ry: f64, start: f64, part: f64) -> Str
     format!("M{} {}{}{}", num(a.x), num(a.y), leg(b), leg(c))
 }
 
-/// A rectangle with round corners, a little within a cell.
+/// A rounded rectangle, slightly inset in a cell.
 pub(crate) fn hull(cell: Cell) -> String {
     let Cell { x, y, width, height } = cell;
     let inset = INSET / 2.0;
@@ -457,7 +458,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn sine_and_cosine_are_right_at_any_angle_of_a_picture() {
+    fn sine_and_cosine_are_accurate_at_all_angles_in_use() {
         for tenth in -200..200 {
             let angle = f64::from(tenth) / 10.0;
             let (sin, cos) = sin_cos(angle);

@@ -1,4 +1,4 @@
-//! A scene as text, one shape a line: what the snapshot tests compare.
+//! Formats a scene as text, one shape per line, for snapshot tests.
 
 use crate::place::num;
 use crate::{Scene, Shape};

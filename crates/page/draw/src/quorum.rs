@@ -1,4 +1,4 @@
-//! The arc behind the voters: it closes when a majority has agreed.
+//! The arc behind the voters, which closes when a quorum has agreed.
 
 use crate::cluster::Cluster;
 use crate::place::{Place, Ring, arc};
@@ -6,7 +6,7 @@ use crate::tally::{Tally, tally};
 use crate::{Group, Shape, Sign, View, item};
 use std::f64::consts::PI;
 
-/// The arc stands on the ring of those who agree: behind a cut the others have none.
+/// In a partition, the arc is drawn only on the ring of the side that is agreeing.
 pub(crate) fn draw(cluster: &Cluster, rings: &[&Ring], place: &Place, view: &View) -> Group {
     let tally = tally(cluster, &view.language);
     let mut items = Vec::new();

@@ -1,25 +1,25 @@
-//! Room for words: where a member's captions stand, and how wide they may be.
+//! The position and maximum width of a member's captions.
 //!
-//! They stand on the outer side of the ring, where no messages pass, or below a disc. It depends on sizes,
-//! names and the number of members, never on what is said at the moment, so nothing jumps when the words
-//! change; words that need more room are cut short.
+//! Captions go outside the ring, where no messages pass, or below a disc. Their placement depends
+//! on sizes, names and the number of members but never on the current text, so nothing jumps when
+//! the text changes. Text that does not fit is truncated.
 
 use crate::Language;
 use crate::measure::{Style, TextBox};
 use crate::place::{Cell, Point, Ring, Spot};
 use std::f64::consts::PI;
 
-/// From line to line.
+/// The line height.
 pub(crate) const LINE: f64 = 16.0;
-/// Beyond a disc: the election timer with its mark, and the petals of a campaign.
+/// How far the election timer and the petals extend beyond a disc.
 pub(crate) const TIMER: f64 = 16.0;
 pub(crate) const PETALS: f64 = 27.0;
-/// Between words of different things.
+/// The gap between unrelated texts.
 const APART: f64 = 4.0;
 /// The client's figure and name, in the upper left corner.
 const CLIENT: TextBox = TextBox { left: 0.0, top: 0.0, right: 84.0, bottom: 80.0 };
 
-/// Where captions stand, as seen from their disc.
+/// The position of captions relative to their disc.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Beside {
     Below,
@@ -36,29 +36,29 @@ pub(crate) struct Captions {
     pub(crate) width: f64,
 }
 
-/// What a layout allows for.
+/// The space that a layout reserves.
 #[derive(Clone, Copy)]
 pub(crate) struct Room {
     /// Radius of the discs.
     pub(crate) radius: f64,
     /// How far beyond them petals reach.
     pub(crate) petals: f64,
-    /// Width of what members usually say.
+    /// The width of the usual captions.
     pub(crate) words: f64,
     /// Lines of captions, one or two.
     pub(crate) lines: u32,
-    /// Captions stand beside all upper members, not only beside the topmost.
+    /// Whether all upper members have side captions, not only the top one.
     pub(crate) is_wide: bool,
 }
 
-/// Width of the longest usual captions, with what keeps them apart from others.
+/// The width of the longest usual caption, including the gap.
 pub(crate) fn usual(lines: u32, language: &Language) -> f64 {
     let role = Style::of("role").width(language.say("pre-candidate"));
     let indexes = Style::of("indexes").width(&language.fill("commit {0}", &[&1234]));
     APART + if lines < 2 { role } else { role.max(indexes) }
 }
 
-/// Where a member of a ring says what it is.
+/// The side on which a ring member's captions go.
 pub(crate) fn beside(ring: &Ring, index: u32, is_wide: bool) -> Beside {
     let out = ring.out(index);
     match (ring.count, index) {
@@ -73,7 +73,7 @@ pub(crate) fn beside(ring: &Ring, index: u32, is_wide: bool) -> Beside {
     }
 }
 
-/// The place of a member's captions with their usual words.
+/// The bounding box of a member's usual captions.
 fn usual_box(ring: &Ring, index: u32, room: Room) -> TextBox {
     let Point { x, y } = ring.at(index);
     let Room { radius, words, lines, is_wide, .. } = room;
@@ -82,14 +82,14 @@ fn usual_box(ring: &Ring, index: u32, room: Room) -> TextBox {
     let of = |left: f64, top: f64, bottom: f64| TextBox { left, top, right: left + words, bottom };
     match beside(ring, index, is_wide) {
         Beside::Below => of(x - words / 2.0, y + radius + 12.0, y + radius + 29.0 + more),
-        // Above the arc, which leaves a disc on the ring's top sideways.
+        // Keep above the arc, which leaves the top disc sideways.
         Beside::Right if index == 0 => of(x + side, y - 22.0 - more, y - 6.0),
         Beside::Right => of(x + side, y - 16.0, y + more),
         Beside::Left => of(x - side - words, y - 16.0, y + more),
     }
 }
 
-/// Whether everything that is usually said on a ring has its room, apart from all else.
+/// Whether all the usual captions on a ring fit without overlapping anything.
 pub(crate) fn is_roomy(ring: &Ring, room: Room) -> bool {
     let reach = room.radius + room.petals;
     let boxes: Vec<TextBox> = (0..ring.count).map(|index| usual_box(ring, index, room)).collect();
@@ -112,7 +112,7 @@ pub(crate) fn is_roomy(ring: &Ring, room: Room) -> bool {
     (0..ring.count).all(clear)
 }
 
-/// Captions where they stand, as wide as they can get without meeting others that do the same.
+/// A member's captions, as wide as possible without meeting neighbours that expand too.
 pub(crate) fn captions(ring: &Ring, index: u32, room: Room) -> Captions {
     let own = usual_box(ring, index, room);
     let middle = (own.left + own.right) / 2.0;
@@ -140,7 +140,7 @@ pub(crate) fn captions(ring: &Ring, index: u32, room: Room) -> Captions {
     if own.top < CLIENT.bottom {
         meet(CLIENT.left, CLIENT.right, 1.0);
     }
-    // What is usually said keeps its room where it has it, however close others are.
+    // Keep the usual width despite a slight overlap with neighbours.
     let [left, right] =
         [left, right].map(|room| if room > -2.5 * APART { room.max(0.0) } else { room });
     let beside = beside(ring, index, room.is_wide);
@@ -152,7 +152,7 @@ pub(crate) fn captions(ring: &Ring, index: u32, room: Room) -> Captions {
     Captions { beside, at: Point { x, y: own.top + 12.0 }, width: (room.words + more).max(0.0) }
 }
 
-/// The angle in the middle of a member's captions, and half of what they take around it at that distance.
+/// The centre angle of a member's captions, and half the angle that they cover at distance `reach`.
 pub(crate) fn shade(beside: Beside, radius: f64, reach: f64) -> (f64, f64) {
     match beside {
         Beside::Below => (PI / 2.0, PI / 2.0 - ((radius + 5.0) / reach).asin()),
@@ -162,13 +162,14 @@ pub(crate) fn shade(beside: Beside, radius: f64, reach: f64) -> (f64, f64) {
 }
 
 fn meets_disc(words: &TextBox, at: Point, reach: f64) -> bool {
-    // Not by `clamp`: its panic would bring the formatter of floats, which is large.
+    // Avoid `clamp`, whose panic message would pull in the large float formatter.
     let dx = at.x - at.x.max(words.left).min(words.right);
     let dy = at.y - at.y.max(words.top).min(words.bottom);
     dx.hypot(dy) < reach
 }
 
-/// Half the width of a disc in these rows; negative, as nothing is in the way, where it is not.
+/// Half the width of a disc between `top` and `bottom`, or negative infinity if it is outside that
+/// band.
 fn chord(at: Point, radius: f64, top: f64, bottom: f64) -> f64 {
     let off = if at.y < top {
         top - at.y
@@ -180,7 +181,7 @@ fn chord(at: Point, radius: f64, top: f64, bottom: f64) -> f64 {
     if off >= radius { f64::NEG_INFINITY } else { (radius * radius - off * off).sqrt() + APART }
 }
 
-/// Where the last call is told: under the client or beside it, wherever there is more room.
+/// The position of the last call's caption: below or beside the client, whichever has more space.
 pub(crate) fn call(pane: Cell, radius: f64, spots: &[(String, Spot)]) -> (Point, f64) {
     let free = |from: Point| {
         let (top, bottom) = (from.y - 11.0, from.y + 4.0);

@@ -1,25 +1,26 @@
-//! What one command set off, told as cause and effect.
+//! A slow-motion replay of the messages that one command caused.
 //!
-//! At real speed a write is over in 25 milliseconds: question, entries, receipts and answer are seen at
-//! once. A story is made of the messages that were recorded, and of nothing else. Each gets a *leg*: it
-//! begins where the last message ended that its sender could have had a reason in, and lasts as long as any
-//! other. So nothing is told in another order than it happened: no answer comes before its question, and no
-//! OK before its majority. [`Story::frame`] is a moment of it, drawn as any other frame.
-//! Left out: heartbeats that nobody waited for, and what others did meanwhile.
+//! At real speed a write takes 25 ms, so the request, appends, acknowledgements and response appear
+//! at once. A replay (`Story`) consists only of recorded messages. Each gets a *leg* of equal
+//! duration, which starts when the last message that could have caused it has arrived. Causal order
+//! is therefore preserved: no response precedes its request, and no OK precedes its quorum.
+//! [`Story::frame`] is one moment of the replay, drawn like any other frame.
+//!
+//! Left out: unrelated heartbeats and concurrent activity.
 
 use crate::cluster::clusters;
 use frame::{Flight, Frame, MemberView, MessageKind, Micros, Outcome, Role};
 
-/// A story is told within so long in real time, and no leg takes longer than the second.
+/// The maximum real-time duration of a replay and of one leg.
 const WHOLE_MS: f64 = 2_500.0;
 const LEG_MS_MAX: f64 = 600.0;
-/// Time in a story's frames: a leg lasts so long, whatever it took.
+/// The duration of a leg in the replay's frames, regardless of the real latency.
 const LEG_US: Micros = 10_000;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Story {
     legs: Vec<Leg>,
-    /// Where the last one ends.
+    /// The end of the last leg.
     end: u32,
     kind: Kind,
 }
@@ -34,7 +35,7 @@ struct Leg {
 
 #[derive(Clone, Debug, PartialEq)]
 enum Kind {
-    /// A client asked something.
+    /// A client request.
     Call,
     /// That member was elected in that term.
     Election { winner: String, term: u64 },
@@ -47,8 +48,8 @@ fn is_vote(kind: MessageKind) -> bool {
 }
 
 impl Story {
-    /// The story of the newest call that has its answer. `flights` are those of the time since the command
-    /// began, in the order in which they were sent.
+    /// The replay of the latest answered call. `flights` are the messages since the command began,
+    /// in send order.
     pub fn of_call(flights: &[Flight]) -> Option<Story> {
         let answer = flights.iter().rposition(|f| f.kind == MessageKind::Reply)?;
         let (client, member) = (&flights[answer].to, &flights[answer].from);
@@ -67,7 +68,7 @@ impl Story {
         Story::told(&chosen, Kind::Call)
     }
 
-    /// The story of how a member became the leader of a term.
+    /// The replay of a member's election in a term.
     pub fn of_election(flights: &[Flight], winner: &str, term: u64) -> Option<Story> {
         let is_own = |f: &&Flight| {
             let among = f.from == winner || f.to == winner;
@@ -85,7 +86,7 @@ impl Story {
     fn told(chosen: &[&Flight], kind: Kind) -> Option<Story> {
         let mut legs: Vec<Leg> = Vec::new();
         for flight in chosen {
-            // Whatever had arrived when it was sent comes first, wherever that was.
+            // Start after every message that had arrived anywhere when this one was sent.
             let before = legs.iter().filter(|leg| leg.flight.arrives_us <= flight.sent_us);
             let from = before.map(|leg| leg.to).max().unwrap_or(0);
             legs.push(Leg { flight: (*flight).clone(), from, to: from + 1 });
@@ -94,19 +95,19 @@ impl Story {
         Some(Story { legs, end, kind })
     }
 
-    /// How long it takes to tell, in real time.
+    /// The replay's duration in real time.
     pub fn length_ms(&self) -> f64 {
-        // A moment is left to see how it ended.
+        // Leave half a leg to show the result.
         (f64::from(self.end) + 0.5) * (WHOLE_MS / (f64::from(self.end) + 0.5)).min(LEG_MS_MAX)
     }
 
-    /// The end of the leg that is told at that part of it, for who wants no motion.
+    /// Rounds `part` up to the end of its leg, for users who prefer reduced motion.
     pub fn step(&self, part: f64) -> f64 {
         let legs = f64::from(self.end) + 0.5;
         ((part * legs).floor() + 1.0).min(legs) / legs
     }
 
-    /// The moment at that part of it, 0 to 1. `now` is how things stand at its end.
+    /// The frame at `part` of the replay, 0 to 1. `now` is the state at its end.
     pub fn frame(&self, part: f64, now: &Frame) -> Frame {
         let at = part.clamp(0.0, 1.0) * (f64::from(self.end) + 0.5);
         let is_there = |leg: &&Leg| f64::from(leg.to) <= at;
@@ -130,7 +131,8 @@ impl Story {
         frame
     }
 
-    /// A call's answer is open until it has come, and an entry is where it was received.
+    /// Rewinds the frame: the call is open until its response arrives, and a follower has the entry
+    /// only once its acknowledgement has arrived.
     fn call(&self, arrived: &[&Flight], at: f64, frame: &mut Frame) {
         let is_answered = arrived.iter().any(|f| f.kind == MessageKind::Reply);
         let call = frame.hosts.first_mut().and_then(|host| host.last_call.as_mut());
@@ -151,7 +153,7 @@ impl Story {
         let is_decided = names.iter().filter(|name| has(name)).count() >= needed;
         for member in &mut frame.members {
             if member.name == leader {
-                // What all agree on is the entry before, until there is another one.
+                // Until the new entry is appended, show agreement on the previous one.
                 let (newest, before) =
                     (member.last_index, member.last_index.saturating_sub(entries));
                 let known = |name: &String| if has(name) { newest } else { before };
@@ -167,8 +169,8 @@ impl Story {
     }
 }
 
-/// Whether its sender had a reason for it in one of these: something that had come to it before. A heartbeat
-/// has one only if it was sent at that very moment, as for a read.
+/// Whether one of `chosen` could have caused `flight` by reaching its sender earlier. A heartbeat
+/// counts only if it was sent at the moment of arrival, as for a ReadIndex.
 fn follows(flight: &Flight, chosen: &[&Flight]) -> bool {
     chosen.iter().any(|cause| {
         cause.to == flight.from
@@ -179,7 +181,7 @@ fn follows(flight: &Flight, chosen: &[&Flight]) -> bool {
     })
 }
 
-/// Nobody leads until a majority has said yes.
+/// Rewinds the frame so that there is no leader until a quorum has granted its votes.
 fn election(arrived: &[&Flight], winner: &str, term: u64, frame: &mut Frame) {
     let grants = |kind| {
         let is_grant = move |f: &&&Flight| f.kind == kind && !f.rejected && f.to == winner;

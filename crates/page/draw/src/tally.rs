@@ -1,20 +1,20 @@
-//! What the voters of a cluster are agreeing on at this moment: votes while nobody leads, copies of the
-//! newest entry otherwise.
+//! A cluster's progress towards a quorum: votes while there is no leader, otherwise replicas of the
+//! newest entry.
 
 use crate::cluster::{Cluster, Standing, matched};
 use crate::{Language, texts};
 use frame::{MemberView, Role, Status};
 
 pub(crate) struct Tally {
-    /// From whom the arc starts.
+    /// The member at which the arc starts.
     pub(crate) from: String,
     pub(crate) agreed: usize,
     pub(crate) needed: usize,
     pub(crate) headline: String,
     pub(crate) detail: String,
-    /// How many may fail, in words.
+    /// The failure tolerance, as text.
     pub(crate) reserve: String,
-    /// Somebody can write, or will soon, or nobody ever could.
+    /// Whether writes are possible now or after an election, or the cluster has never had a leader.
     pub(crate) sound: bool,
 }
 
@@ -83,13 +83,13 @@ pub(crate) fn tally(cluster: &Cluster, language: &Language) -> Tally {
     told("", 0, headline, detail)
 }
 
-/// It has had no leader: all that its members know is who they are, which their first start has written.
+/// Whether the cluster has never had a leader: its logs hold only the bootstrap membership entries.
 fn is_new(cluster: &Cluster) -> bool {
     let mut cells = cluster.members.iter().flat_map(|member| &member.cells).peekable();
     cells.peek().is_some() && cells.all(|cell| cell.term <= 1)
 }
 
-/// Those who ask for votes in the same term, the first one too.
+/// The candidates in the same term as `candidate`, including it.
 fn rivals<'a>(cluster: &Cluster<'a>, candidate: &MemberView) -> Vec<&'a MemberView> {
     let asks = |m: &&&MemberView| {
         cluster.votes(m) && m.role == Role::Candidate && m.term == candidate.term
@@ -97,7 +97,7 @@ fn rivals<'a>(cluster: &Cluster<'a>, candidate: &MemberView) -> Vec<&'a MemberVi
     cluster.members.iter().filter(asks).copied().collect()
 }
 
-/// The names of several candidates of whom none can get a majority any more.
+/// The candidates' names, if the vote is split so that none can reach a quorum.
 fn split(
     cluster: &Cluster,
     rivals: &[&MemberView],
@@ -130,7 +130,8 @@ fn has_newest(leader: &MemberView, voter: &str) -> bool {
         || leader.matches.iter().any(|(n, index)| n == voter && *index >= leader.last_index)
 }
 
-/// What most deserves a word beside who leads: who is cut off, a learner that catches up, who is down.
+/// The most notable fact besides the leader: partitioned members, a lagging learner, or members
+/// that are down.
 pub(crate) fn beside(cluster: &Cluster, language: &Language) -> Option<String> {
     let leader = cluster.leading()?;
     let far: Vec<&MemberView> = (cluster.sides().into_iter())

@@ -1,11 +1,11 @@
-//! The text twin of the picture: the same facts as sentences.
+//! The diagram's text alternative: the same facts as sentences.
 
 use crate::cluster::{Cluster, Standing, cluster_of, clusters};
 use crate::tally::{Tally, tally};
 use crate::{Language, hex, machines, texts};
 use frame::{Frame, MemberView, Micros, PeerView, Role, Status};
 
-/// What [`Role::as_str`] and [`Status::as_str`] say.
+/// The values of [`Role::as_str`] and [`Status::as_str`], marked for translation.
 const _: [&str; 9] = texts([
     "follower",
     "leader",
@@ -18,7 +18,7 @@ const _: [&str; 9] = texts([
     "paused",
 ]);
 
-/// The whole picture as sentences, most important first.
+/// The whole diagram as sentences, most important first.
 pub fn twin(frame: &Frame, language: &Language) -> Vec<String> {
     if machines::are_empty(frame) {
         return machines::twin(frame, language);
@@ -56,7 +56,7 @@ pub fn member(member: &MemberView, frame: &Frame, language: &Language) -> String
     }
 }
 
-/// The same, with its cluster at hand.
+/// Like `member`, for a known cluster.
 pub(crate) fn member_of(member: &MemberView, cluster: &Cluster, language: &Language) -> String {
     let MemberView { name, term, commit, applied, leader, vote, .. } = member;
     let standing = cluster.standing(member);
@@ -93,7 +93,7 @@ pub(crate) fn member_of(member: &MemberView, cluster: &Cluster, language: &Langu
     }
 }
 
-/// The sentence of a member that does not run.
+/// The sentence for a member that is not running.
 fn gone(member: &MemberView, standing: Standing, language: &Language) -> String {
     let MemberView { name, term, commit, .. } = member;
     let status = language.say(member.status.as_str());
@@ -107,7 +107,7 @@ fn gone(member: &MemberView, standing: Standing, language: &Language) -> String 
     language.fill("{0}; last known term {1}, commit {2}", &[&sentence, term, commit])
 }
 
-/// Usual reasons of those that do not run.
+/// The usual reasons why a member is not running, marked for translation.
 const _: [&str; 5] = texts([
     "killed (SIGKILL)",
     "killed",
@@ -116,7 +116,7 @@ const _: [&str; 5] = texts([
     "lost with its machine",
 ]);
 
-/// Why a member does not run, without its own name. What a program said as it panicked stays as it is.
+/// Why a member is not running, without its name. Panic messages are not translated.
 pub(crate) fn reason<'m>(member: &'m MemberView, language: &Language) -> &'m str {
     language.say(reason_in_english(member))
 }
@@ -127,7 +127,7 @@ pub(crate) fn short_reason<'m>(member: &'m MemberView, language: &Language) -> &
     language.say(whole.split_once(" (").map_or(whole, |(before, _)| before))
 }
 
-/// Whether there is more to say than that it does not run.
+/// Whether the reason adds anything to the status.
 pub(crate) fn has_reason(member: &MemberView) -> bool {
     !["", member.status.as_str()].contains(&reason_in_english(member))
 }
@@ -137,7 +137,7 @@ fn reason_in_english(member: &MemberView) -> &str {
     member.reason.strip_prefix(own.as_str()).unwrap_or(&member.reason)
 }
 
-/// Whether it leads an old term while another leads a newer one, as behind a cut link.
+/// Whether the member is a stale leader, as in a partition: another member leads a later term.
 pub(crate) fn is_deposed(member: &MemberView, cluster: &Cluster) -> bool {
     member.role == Role::Leader && cluster.leader().is_some_and(|l| l.term > member.term)
 }
@@ -172,8 +172,9 @@ fn cuts(frame: &Frame, language: &Language) -> Vec<String> {
     lines
 }
 
-/// What a listener should hear when one frame follows another: changes of role, status, term and
-/// cuts always, of commit indexes only while time is held (a step), else it would never be quiet.
+/// The screen reader announcements between two frames. Changes of role, status, term and cut links
+/// are always announced. Commit indexes are announced only while paused, because they change
+/// constantly.
 pub fn news(before: &Frame, after: &Frame, language: &Language) -> Vec<String> {
     let mut lines = Vec::new();
     for now in &after.members {
@@ -184,7 +185,7 @@ pub fn news(before: &Frame, after: &Frame, language: &Language) -> Vec<String> {
         let turned = was.role != now.role
             || was.status != now.status
             || was.term != now.term
-            // One that joins a cluster says so once it knows.
+            // A joining member learning its cluster ID is not a change.
             || (was.cluster_id != 0 && was.cluster_id != now.cluster_id);
         let moved = after.held && (was.commit != now.commit || was.applied != now.applied);
         if turned || moved {

@@ -1,4 +1,4 @@
-//! Who counts for which quorum: several clusters, learners, members added and removed.
+//! Quorum membership with several clusters, learners, and added and removed members.
 
 use draw::{Language, Sign, Standing, View, clusters, draw, words};
 use frame::{Frame, LinkView, MemberView, PeerView, Role, Status};
@@ -18,7 +18,7 @@ fn member(name: &str, id: u64, cluster_id: u64, role: Role) -> MemberView {
     }
 }
 
-/// What etcd's members know of each other.
+/// Gives each member the cluster's peer list.
 fn know(members: &mut [MemberView], learners: &[u64], added: &[u64]) {
     let ids: Vec<u64> = members.iter().map(|m| m.id).chain(added.iter().copied()).collect();
     let peer = |id: &u64| PeerView { id: *id, name: String::new(), learner: learners.contains(id) };
@@ -58,7 +58,7 @@ fn with(members: Vec<MemberView>) -> Frame {
     Frame { members, links, ..Frame::default() }
 }
 
-/// What stands over each cluster: the titles of the arcs.
+/// The titles of the clusters' quorum arcs.
 fn arcs(frame: &Frame) -> Vec<String> {
     let scene = draw(frame, &View { width: 766.0, height: 430.0, ..View::default() });
     let arc = |g: &draw::Group| matches!(g.sign, Sign::Quorum { .. }).then(|| g.title.clone());
@@ -84,7 +84,7 @@ fn one_cluster_of_three_has_one_arc_and_no_name() {
 }
 
 #[test]
-fn a_restored_cluster_counts_for_itself_alone() {
+fn a_restored_cluster_has_a_separate_quorum() {
     let mut members = three();
     members.push(restored());
     let mut frame = with(members);
@@ -96,7 +96,7 @@ fn a_restored_cluster_counts_for_itself_alone() {
         ]
     );
     assert_eq!(signs(&frame, |s| matches!(s, Sign::Camp { .. })), 2);
-    // The two clusters do not talk; what is cut between them can still be healed.
+    // The two clusters have no links drawn, except cut ones, which can be healed.
     assert_eq!(signs(&frame, |s| matches!(s, Sign::Link { .. })), 6);
     frame.links.iter_mut().filter(|l| l.from == "r1").for_each(|l| l.cut = true);
     assert_eq!(signs(&frame, |s| matches!(s, Sign::Link { .. })), 9);
@@ -105,12 +105,12 @@ fn a_restored_cluster_counts_for_itself_alone() {
         twin[0],
         "Cluster 7: m1 leads term 2; entry 5 on 3 of 3, 2 needed. One more may fail."
     );
-    // Its higher commit index makes nobody of the others late.
+    // Its higher commit index does not make the other cluster's members count as behind.
     assert!(!twin[1].contains("behind"), "{}", twin[1]);
 }
 
 #[test]
-fn both_of_two_leaders_wear_their_crowns_whoever_is_down_elsewhere() {
+fn a_cluster_keeps_its_leader_when_another_loses_quorum() {
     let mut members = three();
     members[1].status = Status::Crashed;
     members[2].status = Status::Stopped;
@@ -123,7 +123,7 @@ fn both_of_two_leaders_wear_their_crowns_whoever_is_down_elsewhere() {
 }
 
 #[test]
-fn behind_a_cut_the_term_decides_who_leads() {
+fn in_a_partition_the_higher_term_decides_the_leader() {
     let mut members = three();
     members[1].role = Role::Leader;
     (members[1].term, members[1].last_index) = (3, 6);
@@ -147,7 +147,7 @@ fn a_learner_has_no_vote_even_when_it_is_down() {
         words::member(&frame.members[3], &frame, &Language::default())
             .contains("without a vote, and catches up")
     );
-    // A process that is gone has no role any more.
+    // A stopped process no longer reports its role.
     frame.members[3].role = Role::Follower;
     frame.members[3].status = Status::Stopped;
     assert_eq!(arcs(&frame), [whole]);
@@ -155,21 +155,21 @@ fn a_learner_has_no_vote_even_when_it_is_down() {
 }
 
 #[test]
-fn who_was_added_counts_before_it_starts() {
+fn an_added_member_counts_for_quorum_before_it_starts() {
     let mut members = three();
     know(&mut members, &[], &[4]);
     members[0].matches.push((String::new(), 0));
     let mut frame = with(members);
     assert_eq!(arcs(&frame), ["m1 leads term 2. entry 5 on 3 of 4, 3 needed. No member may fail"]);
     assert_eq!(signs(&frame, |s| matches!(s, Sign::Absent { .. })), 1);
-    // It starts and has not yet said which cluster it is in: the others know.
+    // It starts but has not reported its cluster ID yet. The others list it as a peer.
     frame.members.push(member("m4", 4, 0, Role::Follower));
     assert_eq!(clusters(&frame).len(), 1);
     assert_eq!(signs(&frame, |s| matches!(s, Sign::Absent { .. })), 0);
 }
 
 #[test]
-fn who_was_removed_counts_no_more() {
+fn a_removed_member_does_not_count_for_quorum() {
     let mut members = three();
     know(&mut members[..2], &[], &[]);
     members[2].status = Status::Stopped;

@@ -1,4 +1,4 @@
-//! The headline of typical moments: who leads, who can write, who is cut off.
+//! The headline in typical situations: elections, quorum loss and partitions.
 
 use draw::{Language, headline};
 use expect_test::{Expect, expect};
@@ -46,7 +46,7 @@ fn between<'n>(left: &[&'n str], right: &[&'n str]) -> Vec<(&'n str, &'n str)> {
 }
 
 #[test]
-fn a_leader_that_all_hear_says_what_is_decided_and_who_may_fail() {
+fn a_healthy_cluster_shows_replication_and_failure_tolerance() {
     let calm = frame(&[("m1", LEADS, 2), ("m2", FOLLOWS, 2), ("m3", FOLLOWS, 2)], &[]);
     says(
         &calm,
@@ -57,7 +57,7 @@ fn a_leader_that_all_hear_says_what_is_decided_and_who_may_fail() {
 }
 
 #[test]
-fn the_leader_of_a_majority_keeps_it_whatever_a_minority_tries() {
+fn the_leader_with_a_quorum_keeps_the_headline_in_a_partition() {
     let cuts = between(&["m1", "m2"], &["m3", "m4", "m5"]);
     for (role, term) in [(ASKS, 11), (Role::PreCandidate, 11), (FOLLOWS, 2), (LEADS, 2)] {
         let minority = [("m1", FOLLOWS, 2), ("m2", role, term)];
@@ -91,7 +91,7 @@ fn a_leader_that_lost_its_majority_does_not_lead() {
 }
 
 #[test]
-fn a_split_vote_has_a_name_once_nobody_can_win() {
+fn a_split_vote_is_reported_once_no_candidate_can_win() {
     let mut frame = frame(&[("m1", FOLLOWS, 2), ("m2", ASKS, 3), ("m3", ASKS, 3)], &[]);
     says(
         &frame,
@@ -127,7 +127,7 @@ fn a_cluster_that_never_had_a_leader_has_lost_none() {
 }
 
 #[test]
-fn too_few_members_and_too_many_cuts_are_told_apart() {
+fn quorum_loss_by_failures_and_by_partition_are_distinguished() {
     let mut lost = frame(&[("m1", LEADS, 2), ("m2", FOLLOWS, 2), ("m3", FOLLOWS, 2)], &[]);
     for member in &mut lost.members[1..] {
         member.status = Status::Crashed;
@@ -149,7 +149,7 @@ fn too_few_members_and_too_many_cuts_are_told_apart() {
 }
 
 #[test]
-fn who_is_down_and_who_catches_up_is_told_beside_the_leader() {
+fn down_members_and_lagging_learners_appear_in_the_detail() {
     let mut frame = frame(&[("m1", LEADS, 2), ("m2", FOLLOWS, 2), ("m3", FOLLOWS, 2)], &[]);
     frame.members[2].status = Status::Stopped;
     says(
@@ -168,7 +168,7 @@ fn who_is_down_and_who_catches_up_is_told_beside_the_leader() {
         m1 leads term 2
         m3, a learner, catches up: 120 of 400 entries"#]],
     );
-    // What is being decided is told first.
+    // An uncommitted entry takes precedence.
     frame.members[0].matches = vec![("m2".into(), 399), ("m3".into(), 120)];
     says(
         &frame,
@@ -179,7 +179,7 @@ fn who_is_down_and_who_catches_up_is_told_beside_the_leader() {
 }
 
 #[test]
-fn two_clusters_are_two() {
+fn two_clusters_are_reported_separately() {
     let mut frame = frame(&[("m1", LEADS, 2), ("r1", LEADS, 4)], &[]);
     (frame.members[0].cluster_id, frame.members[1].cluster_id) = (7, 8);
     says(
@@ -191,7 +191,7 @@ fn two_clusters_are_two() {
 }
 
 #[test]
-fn lost_writes_are_news_for_a_while() {
+fn lost_writes_are_reported_for_a_limited_time() {
     let loss = |number: u64| frame::Loss {
         time_us: 1_000_000,
         leader: "m1".into(),

@@ -1,5 +1,5 @@
-//! Words never lie over other words, over a member's disc, or over the edge: for each number of
-//! members, in each state, at the sizes of desktops and phones, in each language and in longer words.
+//! Checks that text never overlaps other text, a member's disc or the edge, for each member count
+//! and state, at desktop and phone sizes, in each language and the pseudo-locale.
 
 use draw::{Item, Language, Scene, Shape, Sign, TextBox, View, draw, pseudo};
 use frame::{CallView, Frame, HostView, LinkView, MemberView, Outcome, PeerView, Role, Status};
@@ -26,7 +26,7 @@ const SIZES: [(f64, f64); 14] = [
 const NONE: &str = "";
 const PANIC: &str = "panicked at 'index out of bounds: the len is 3 but the index is 7'";
 
-/// What a member can be: role, status, reason.
+/// The states of a member: role, status, reason.
 const STATES: [(Role, Status, &str); 14] = [
     (Role::Leader, Status::Running, NONE),
     (Role::Follower, Status::Running, NONE),
@@ -62,8 +62,8 @@ fn member(name: &str, id: u64, cluster_id: u64, state: (Role, Status, &str)) -> 
     }
 }
 
-/// Clusters of so many members each; members take the states in turn from `turn` on, or all the
-/// same one where `alike`. Each knows one more that never started where `absent`.
+/// Clusters of the given sizes. Members cycle through the states starting at `turn`, or all have
+/// the same state if `alike`. If `absent`, each cluster has one more member that never started.
 fn frame(sizes: &[u32], turn: usize, alike: bool, absent: bool) -> Frame {
     let mut members: Vec<MemberView> = Vec::new();
     for (cluster_id, size) in (0xef37_ad9d_c622_a7c4..).zip(sizes) {
@@ -86,7 +86,7 @@ fn frame(sizes: &[u32], turn: usize, alike: bool, absent: bool) -> Frame {
         let names: Vec<String> = peers.iter().map(|p| p.name.clone()).collect();
         for m in &mut members[from..] {
             m.peers = peers.clone();
-            // Every petal carries its sign.
+            // Give every petal a vote symbol.
             (m.votes_granted, m.votes_refused) = (names[..1].to_vec(), names[1..].to_vec());
         }
     }
@@ -108,7 +108,7 @@ fn frame(sizes: &[u32], turn: usize, alike: bool, absent: bool) -> Frame {
     }
 }
 
-/// English, German, and what is longer than both.
+/// English, German, and a pseudo-locale that is longer than both.
 static LANGUAGES: LazyLock<[(&str, Language); 3]> = LazyLock::new(|| {
     let german = include_str!("../../../../web/words/de.txt");
     let lines: Vec<&str> = german.lines().filter(|line| !line.starts_with('#')).collect();
@@ -136,7 +136,7 @@ fn scene_in(frame: &Frame, (width, height): (f64, f64), language: Language) -> S
     draw(frame, &View { width, height, language, ..View::default() })
 }
 
-/// Words with the group that they belong to.
+/// A text item with its group and bounding box.
 type Words<'a> = (usize, &'a Item, TextBox);
 /// A disc's group, middle and radius.
 type Disc = (usize, f64, f64, f64);
@@ -185,7 +185,7 @@ fn check_scene(scene: &Scene, size: (f64, f64), what: &str) {
 }
 
 #[test]
-fn words_keep_clear_of_each_other_with_one_cluster_in_every_state() {
+fn text_never_overlaps_with_one_cluster_in_any_state() {
     for size in SIZES {
         for count in 1..=frame::MEMBERS_MAX {
             for turn in 0..STATES.len() {
@@ -201,7 +201,7 @@ fn words_keep_clear_of_each_other_with_one_cluster_in_every_state() {
 }
 
 #[test]
-fn words_keep_clear_of_each_other_with_several_clusters() {
+fn text_never_overlaps_with_several_clusters() {
     let several: [&[u32]; 8] =
         [&[3, 1], &[1, 1], &[1, 3], &[3, 3], &[5, 1], &[3, 1, 1], &[5, 2], &[1, 1, 1, 1]];
     for size in SIZES {
@@ -231,9 +231,9 @@ fn long_names_and_numbers_are_cut_short() {
     }
 }
 
-/// Who says nothing overlaps nothing: at usual sizes each member's captions are all there.
+/// Guards against avoiding overlaps by dropping text: at usual sizes all captions are present.
 #[test]
-fn what_a_member_is_can_be_read_on_a_phone() {
+fn member_roles_are_readable_on_a_phone() {
     for size in [(390.0, 430.0), (766.0, 430.0)] {
         for sizes in [&[1][..], &[2], &[3], &[4], &[5], &[6], &[7], &[3, 1]] {
             for (turn, (role, status, _)) in STATES.iter().enumerate() {
@@ -298,7 +298,7 @@ fn cut(mut frame: Frame, count: usize) -> Frame {
 }
 
 #[test]
-fn words_keep_clear_of_each_other_on_both_sides_of_a_cut() {
+fn text_never_overlaps_in_a_partition() {
     for size in SIZES {
         for (sizes, first) in
             [(&[3][..], 1), (&[3], 2), (&[5], 2), (&[5], 4), (&[7], 3), (&[3, 1], 1)]

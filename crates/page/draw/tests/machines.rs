@@ -1,4 +1,4 @@
-//! Machines as places: with members in them, without any, and with services that do not run as they should.
+//! Drawing machines with members, without members, and with failing services.
 
 use draw::{Item, Language, Scene, Sign, View, draw, words};
 use expect_test::expect;
@@ -22,7 +22,7 @@ fn machines(services: [&str; 4]) -> Frame {
     Frame { hosts, ..Frame::default() }
 }
 
-/// The first of them lead and follow.
+/// Adds members on the first `count` machines after the client. The first one leads.
 fn with_members(mut frame: Frame, count: usize) -> Frame {
     let member = |host: &HostView| MemberView {
         name: host.name.clone(),
@@ -43,7 +43,7 @@ fn picture(frame: &Frame, width: f64, height: f64) -> Scene {
     draw(frame, &View { width, height, ..View::default() })
 }
 
-/// All that is written in the machines' places.
+/// All text in the machines' boxes.
 fn written(scene: &Scene) -> Vec<String> {
     let places = scene.groups.iter().filter(|group| matches!(group.sign, Sign::Machine { .. }));
     let line = |item: &Item| match &item.shape {
@@ -54,7 +54,7 @@ fn written(scene: &Scene) -> Vec<String> {
 }
 
 #[test]
-fn a_service_that_does_not_run_is_seen_where_it_is() {
+fn a_failing_service_is_shown_on_its_machine() {
     let frame = machines(["", "failed (failed)", "activating (auto-restart)", "active (running)"]);
     expect![[r#"
         name: client
@@ -78,7 +78,7 @@ fn a_service_that_does_not_run_is_seen_where_it_is() {
 }
 
 #[test]
-fn members_live_in_their_machines_and_the_others_wait_below() {
+fn machines_enclose_their_members_and_empty_ones_are_drawn_below() {
     let frame = with_members(machines(["", "active (running)", "failed (failed)", ""]), 1);
     let mut scene = picture(&frame, 700.0, 460.0);
     scene.groups.retain(|group| {
@@ -123,7 +123,7 @@ fn a_member_that_is_down_has_its_service_beside_it() {
 }
 
 #[test]
-fn words_of_machines_and_of_members_never_meet() {
+fn machine_and_member_text_never_overlap() {
     let services = ["", "active (running)", "active (running)", "activating (start)"];
     for count in 1..=3 {
         let frame = with_members(machines(services), count);

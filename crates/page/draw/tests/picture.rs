@@ -1,4 +1,4 @@
-//! Pictures as text: what is drawn of typical moments, and what is said of them.
+//! Snapshot tests of the diagram and its text alternative in typical situations.
 
 use draw::{Language, Sign, View, draw, words};
 use expect_test::expect;
@@ -47,7 +47,7 @@ fn view() -> View {
     View { width: 600.0, height: 400.0, ..View::default() }
 }
 
-/// The picture's groups whose key begins so, as text.
+/// The diagram's groups whose key starts with `key`, as text.
 fn part(frame: &Frame, key: &str) -> String {
     let mut scene = draw(frame, &view());
     scene.groups.retain(|g| g.sign.key().starts_with(key));
@@ -74,7 +74,7 @@ fn a_leader_has_a_crown_and_a_double_outline_and_no_election_timer() {
 }
 
 #[test]
-fn a_follower_shows_its_timer_and_the_drawn_limit() {
+fn a_follower_shows_its_timer_and_randomised_timeout() {
     expect![[r#"
         570 x 380
         member-m2 [1] m2 follows m1 in term 2; commit 5, applied 5
@@ -198,7 +198,7 @@ fn flight(lost: bool) -> Flight {
     }
 }
 
-/// Where the drawn message is, from 0 (sender) to 1 (receiver), measured along its way.
+/// The drawn message's progress along its path, from 0 (sender) to 1 (receiver).
 fn progress(frame: &Frame) -> Option<f64> {
     let at = |time_us: u64| {
         let exact = Frame { time_us, held: true, ..frame.clone() };
@@ -220,14 +220,14 @@ fn shape_place(frame: &Frame) -> Option<f64> {
 }
 
 #[test]
-fn a_held_picture_shows_the_exact_place_and_a_fast_one_is_stretched() {
+fn messages_are_exact_when_paused_and_stretched_at_speed() {
     let mut frame = calm();
     frame.flights = vec![flight(false)];
     frame.held = true;
     let held = progress(&frame).expect("a message under way is drawn");
     assert!((held - 0.4).abs() < 0.01, "{held}");
     frame.held = false;
-    // At real speed 2 ms of a flight that is drawn over 450 ms.
+    // At real speed, 2 ms into a flight that is stretched to 450 ms.
     let fast = progress(&frame).expect("a message under way is drawn");
     assert!((fast - 2.0 / 450.0).abs() < 0.01, "{fast}");
     // A hundredth of real time shows five milliseconds for half a second: no need to stretch.
@@ -278,7 +278,7 @@ fn every_size_keeps_every_member_inside_the_picture() {
 }
 
 #[test]
-fn the_twin_says_what_the_picture_shows() {
+fn the_text_alternative_matches_the_diagram() {
     let mut frame = calm();
     frame.members[2].status = Status::Crashed;
     frame.members[2].reason = "trap".into();
@@ -296,7 +296,7 @@ fn the_twin_says_what_the_picture_shows() {
 }
 
 #[test]
-fn commits_are_news_only_while_time_is_held() {
+fn commits_are_announced_only_while_paused() {
     let before = calm();
     let mut after = calm();
     after.members[0].commit = 6;
@@ -306,7 +306,7 @@ fn commits_are_news_only_while_time_is_held() {
 }
 
 #[test]
-fn a_still_picture_shows_heartbeats_halfway_and_all_else_where_it_is() {
+fn still_mode_draws_only_heartbeats_at_the_midpoint() {
     let mut frame = calm();
     let beat = |id, sent_us| Flight { id, kind: MessageKind::Heartbeat, sent_us, ..flight(false) };
     frame.flights = vec![beat(1, 1_700_000), beat(2, 1_800_000), flight(false)];
@@ -323,7 +323,7 @@ fn a_still_picture_shows_heartbeats_halfway_and_all_else_where_it_is() {
         scene.groups.into_iter().find(|group| group.sign.key() == "flight-2")
     });
     assert!(places[0].is_some() && places[0] == places[1], "{places:?}");
-    // In slow motion they are where they are.
+    // In slow motion, heartbeats have their real positions.
     frame.rate_us = 10_000;
     frame.flights = vec![beat(1, 1_998_000), beat(2, 1_999_000)];
     assert_eq!(seen(&frame, true), ["flight-1", "flight-2"]);

@@ -1,4 +1,4 @@
-//! Stories of recorded messages: what is told, in which order, and what the picture says meanwhile.
+//! Replays of recorded messages: which are included, their order, and the frames along the way.
 
 use draw::{Language, Story, headline};
 use frame::{CallView, Flight, Frame, HostView, MemberView, MessageKind, Outcome, Role, Status};
@@ -21,7 +21,7 @@ fn flight(kind: K, from: &str, to: &str, sent_us: u64, arrives_us: u64) -> Fligh
     }
 }
 
-/// A put through the follower m2, as the lab records it: m3's receipt is late.
+/// A put through the follower m2, as the lab records it. m3's acknowledgement is late.
 fn put() -> Vec<Flight> {
     vec![
         flight(K::Heartbeat, "m1", "m2", 900, 5_900),
@@ -67,7 +67,7 @@ fn after() -> Frame {
     }
 }
 
-/// All moments of a story, finely.
+/// The frames of a replay, in fine steps.
 fn moments(story: &Story, now: &Frame) -> Vec<Frame> {
     (0..=1000).map(|at| story.frame(f64::from(at) / 1000.0, now)).collect()
 }
@@ -82,7 +82,7 @@ fn outcome(frame: &Frame) -> Outcome {
 }
 
 #[test]
-fn a_write_is_told_from_question_to_answer() {
+fn a_write_is_replayed_from_request_to_response() {
     let story = Story::of_call(&put()).expect("a story");
     let last = story.frame(1.0, &after());
     let told: Vec<(K, &str, &str)> =
@@ -103,7 +103,7 @@ fn a_write_is_told_from_question_to_answer() {
 }
 
 #[test]
-fn no_message_is_told_before_its_cause_has_come() {
+fn no_message_is_replayed_before_its_cause_arrives() {
     let (story, now) = (Story::of_call(&put()).expect("a story"), after());
     let last = story.frame(1.0, &now);
     let recorded = |told: &Flight| put().into_iter().find(|f| f.id == told.id).expect("recorded");
@@ -120,7 +120,7 @@ fn no_message_is_told_before_its_cause_has_come() {
 }
 
 #[test]
-fn the_majority_closes_before_the_client_has_its_ok() {
+fn quorum_is_reached_before_the_client_gets_its_ok() {
     let (story, now) = (Story::of_call(&put()).expect("a story"), after());
     let moments = moments(&story, &now);
     assert!(is_closed(&moments[0]), "all agree on the entry before");
@@ -128,13 +128,13 @@ fn the_majority_closes_before_the_client_has_its_ok() {
     let closes = opens + moments[opens..].iter().position(is_closed).expect("a majority");
     let answered = moments.iter().position(|frame| outcome(frame) == Outcome::Ok).expect("an OK");
     assert!(closes < answered, "{closes} {answered}");
-    // Nothing is taken back.
+    // The quorum never reopens.
     assert!(moments[closes..].iter().all(is_closed));
     assert!(moments[..closes].iter().all(|frame| frame.members.iter().all(|m| m.commit < 9)));
 }
 
 #[test]
-fn a_read_asks_the_others_whether_the_leader_still_leads() {
+fn a_read_replays_the_heartbeats_that_confirm_leadership() {
     let read = vec![
         flight(K::Heartbeat, "m1", "m2", 3_000, 8_000),
         flight(K::Call, "client", "m1", 1_000, 6_000),
@@ -151,7 +151,7 @@ fn a_read_asks_the_others_whether_the_leader_still_leads() {
 }
 
 #[test]
-fn an_election_is_won_when_a_majority_has_said_yes() {
+fn an_election_is_won_when_a_quorum_has_voted() {
     let votes = [
         flight(K::PreVote, "m2", "m3", 1_000, 6_000),
         flight(K::PreVoteReply, "m3", "m2", 6_000, 11_000),
@@ -181,7 +181,7 @@ fn an_election_is_won_when_a_majority_has_said_yes() {
 }
 
 #[test]
-fn what_has_no_answer_is_no_story() {
+fn an_unanswered_call_has_no_replay() {
     assert_eq!(Story::of_call(&[]), None);
     assert_eq!(Story::of_call(&put()[..9]), None);
 }

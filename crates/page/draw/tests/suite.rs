@@ -1,4 +1,4 @@
-//! The tests of `scene` in one program: each file is a module.
+//! The integration tests of `draw` in one binary. Each file is a module.
 
 mod clusters;
 mod headline;

@@ -1,9 +1,10 @@
-//! `jq.wasm`: the jq language in an instance of its own, fetched when somebody first uses it.
+//! `jq.wasm`: the jq language as a separate Wasm instance, fetched on first use.
 //!
-//! It needs no glue: it imports nothing, and `web/worker.js` writes a [`jq::Request`] where [`jq_input`]
-//! says, calls [`jq_run`] and reads the [`jq::Answer`] at [`jq_output`]. A trap (a stack or a memory that
-//! is full) ends the instance and nothing else; the next jq has another. A fetch that fails is an error of
-//! that jq, and the next one tries again. A shell: it decides nothing.
+//! It imports nothing and needs no generated bindings. `web/worker.js` writes a [`jq::Request`] to
+//! the address that [`jq_input`] returns, calls [`jq_run`] and reads the [`jq::Answer`] at
+//! [`jq_output`]. A trap (stack overflow or out of memory) ends only this instance, and the next jq
+//! gets a new one. A failed fetch fails that jq command, and the next one retries. This crate has
+//! no logic beyond the exports.
 
 #![deny(clippy::unwrap_used)]
 
@@ -18,14 +19,14 @@ thread_local! {
     static OUTPUT: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
 }
 
-/// Makes room for a request of so many bytes and says where.
+/// Allocates a request buffer of that size and returns its address.
 #[unsafe(no_mangle)]
 pub extern "C" fn jq_input(bytes: usize) -> *mut u8 {
     INPUT.set(vec![0; bytes]);
     INPUT.with_borrow_mut(|input| input.as_mut_ptr())
 }
 
-/// Runs the request that was written there; the length of the answer.
+/// Runs the request in that buffer and returns the length of the answer.
 #[unsafe(no_mangle)]
 pub extern "C" fn jq_run() -> usize {
     let request = frame::decode(&INPUT.take()).expect("the console of this very build wrote it");
@@ -35,7 +36,7 @@ pub extern "C" fn jq_run() -> usize {
     bytes
 }
 
-/// Where the answer lies until the next call.
+/// The address of the answer, valid until the next run.
 #[unsafe(no_mangle)]
 pub extern "C" fn jq_output() -> *const u8 {
     OUTPUT.with_borrow(|output| output.as_ptr())

@@ -1,24 +1,24 @@
-//! Answers that the page waits for: each goes out once `state()` shows its effect, right after a
-//! frame that does.
+//! Pending replies to the page. Each is sent right after a frame that shows its effect, so that
+//! `state()` already reflects it.
 
 use std::collections::BTreeMap;
 
 use frame::{After, FromLab};
 
-/// What each open call of the page is waiting for.
+/// The page's open calls, by the condition that they wait for.
 #[derive(Default)]
 pub(crate) struct Answers {
     /// Ready to go with the next frame, in order.
     ready: Vec<FromLab>,
     /// Foreground commands: exec number to call.
     execs: BTreeMap<u64, u64>,
-    /// The one that ended last: what runs in the background still prints below it.
+    /// The command that ended last. Background jobs still print below it.
     last: Option<(u64, u64)>,
-    /// Calls that end when time is held.
+    /// Calls that complete when time is paused.
     at_hold: Vec<u64>,
     /// Calls that end when that member's process has ended.
     at_end: Vec<(u64, u16)>,
-    /// Calls that end when whoever listens at that port, or every running member, is healthy.
+    /// Calls that complete when the member at that port, or every running member, is healthy.
     at_health: Vec<(u64, Option<u16>)>,
 }
 
@@ -40,7 +40,7 @@ impl Answers {
         self.execs.get(&exec).copied().or(last)
     }
 
-    /// Nothing will end that line; its call.
+    /// Drops a line that will never finish, and returns its call.
     pub(crate) fn forget(&mut self, exec: u64) -> Option<u64> {
         self.execs.remove(&exec)
     }

@@ -1,18 +1,20 @@
-//! The conductor: runs a session's windows over its members' instances, paces them against wall
-//! time and tells the page.
+//! The conductor: runs a session's windows on the members' instances, paces them against wall time
+//! and reports to the page.
 //!
-//! It is a state machine without a promise: a window's batches go out, answers come in as calls,
-//! and the last one in goes on. While answers are open, the page's messages wait.
+//! It is a state machine with no promises or futures: a window's batches are sent, replies arrive
+//! as calls, and the last reply resumes the run. Messages from the page are queued while replies
+//! are outstanding.
 //!
-//! What a window costs is its messages: one to and one from each member that has something due, whatever
-//! they carry. All members wait for what is done between the last answer and the next batch. So hosts take
-//! their turns while the members compute, each turn's part of the trace hash is taken where it ran, and
-//! [`cluster::World::catch_up`] does the rest then. Shared memory would cost less and is ruled out, since
-//! static hosts cannot allow it. Fewer windows for each put do not help by themselves: reads that did not
-//! wait for the round before them crossed one window less, lay spread over more of them, and were slower.
+//! The cost of a window is its messages, regardless of their size: one to and one from each member
+//! with work due. All members are idle between the last reply and the next batch. So hosts take
+//! their turns while the members compute, each turn's part of the trace hash is computed where it
+//! ran, and [`cluster::World::catch_up`] does the remaining work at that time too. Shared memory
+//! would be cheaper, but static hosting cannot enable it. Fewer windows per request do not help in
+//! themselves if the requests then spread over more windows.
 //!
-//! Members' instances start up while the boot is simulated here, at full speed, to the first leader. Then
-//! each gets its member's inputs as one batch; in lock-step every window of the boot would be a round trip.
+//! The members' instances start up while the boot is simulated here, at full speed, up to the first
+//! leader. Each then gets its member's inputs as one batch, because in lock-step every window of
+//! the boot would cost a round trip.
 
 use std::cmp::Reverse;
 use std::collections::VecDeque;
@@ -33,16 +35,16 @@ use crate::pump::{Barrier, Measuring};
 use crate::remote::RemoteConsole;
 use crate::seat::{FromSeat, ToSeatRef};
 
-/// Virtual time that the boot may take until its first leader.
+/// The virtual time limit for electing the first leader.
 const BOOT_US_MAX: Micros = 60_000_000;
 
-/// A member's instance, as the conductor sees it.
+/// The conductor's handle on a member's instance.
 struct Seat {
     handle: SeatHandle,
     number: u32,
     sent: u64,
     report: WorkerReport,
-    /// It ended while nobody waited for it: why.
+    /// The trap message, if the instance has died.
     dead: Option<String>,
 }
 
@@ -57,14 +59,14 @@ impl Seat {
 
 enum Phase {
     Idle,
-    /// A window's batches are out.
+    /// Waiting for the replies to a window's batches.
     Window {
         window: Window,
         hosts: Vec<HostAnswer>,
         answers: Vec<MemberAnswer>,
         batches: Vec<(u16, Vec<Turn<Input>>)>,
     },
-    /// Members were asked how they are, for a frame.
+    /// Waiting for the members' statuses, for a frame.
     Statuses {
         open: Vec<u16>,
     },
@@ -72,26 +74,26 @@ enum Phase {
     Replay {
         open: Vec<u16>,
     },
-    /// A member was asked what it has stored.
+    /// Waiting for a read of a member's stored state.
     Look {
         from: u16,
         wanted: Wanted,
     },
 }
 
-/// What a look is for.
+/// The purpose of a state read.
 pub(crate) enum Wanted {
     Look {
         call: u64,
     },
-    /// What the cluster has, for a completion.
+    /// Cluster contents for tab completion.
     Complete {
         call: u64,
         host: String,
         line: String,
         cursor: u32,
     },
-    /// What a step's goals go by.
+    /// State for checking a step's goals.
     Judge {
         call: u64,
     },
@@ -112,18 +114,18 @@ pub(crate) struct Conductor {
     pub(crate) inbox: VecDeque<ToLab>,
     pub(crate) answers: Answers,
     pub(crate) want_frame: bool,
-    /// Nobody watches closely.
+    /// Whether the page is idle, so that fewer frames are needed.
     pub(crate) at_rest: bool,
     pub(crate) dirty: bool,
     pub(crate) looked_ms: f64,
-    /// When the last frame was posted, and whether it showed heartbeats at most.
+    /// When the last frame was posted, and whether it showed nothing but heartbeats.
     pub(crate) posted_ms: f64,
     pub(crate) was_calm: bool,
-    /// Whether it said that the console is on its way.
+    /// Whether the last frame reported that the console is loading.
     pub(crate) said_loading: bool,
-    /// Room for the batch that is written next.
+    /// A reusable buffer for encoding batches.
     batch: Vec<u8>,
-    /// A message or call reaches a member in the window that is out.
+    /// Whether a message or call reaches a member in the current window.
     message_in_window: bool,
     pub(crate) measuring: Option<Measuring>,
     pub(crate) barrier: Option<Barrier>,
@@ -131,16 +133,16 @@ pub(crate) struct Conductor {
 }
 
 impl Conductor {
-    /// Boots a session in this instance, to its first leader at full speed, and hands each member
-    /// over to an instance of its own.
+    /// Boots a session in this instance, at full speed up to its first leader, then moves each
+    /// member to a separate instance.
     pub(crate) fn start(
         hooks: Hooks,
         options: SessionOptions,
         workers: bool,
         opening: Option<Opening>,
     ) -> Result<Conductor, (Hooks, String)> {
-        // An API server asks its etcd one thing after the other, so that nobody works meanwhile, and each trip to
-        // another worker is time lost.
+        // An API server calls etcd sequentially, so there is no parallelism to gain and each worker
+        // round trip only adds latency.
         let workers = workers && !options.kubernetes;
         let mut consoles = Vec::new();
         let world = WorldOptions::new(options.seed);
@@ -218,7 +220,8 @@ impl Conductor {
         self.send_batch(actor);
     }
 
-    /// Hands the batch that was written to a member's instance; a local one answers before this returns.
+    /// Sends the encoded batch to a member's instance. A local instance replies before this
+    /// returns.
     fn send_batch(&mut self, actor: u16) {
         let Some(seat) = &mut self.seats[usize::from(actor)] else {
             unreachable!("a batch for a member without an instance")
@@ -292,7 +295,7 @@ impl Conductor {
         }
     }
 
-    /// Closes the phase if its last answer is in.
+    /// Ends the phase if all its replies have arrived.
     fn finish_phase(&mut self) -> bool {
         match &self.phase {
             Phase::Idle => {}
@@ -304,7 +307,7 @@ impl Conductor {
             }
             Phase::Statuses { open } if open.is_empty() => {
                 self.phase = Phase::Idle;
-                // A round that only measures is for nobody to see.
+                // A benchmark round posts no frame.
                 if self.barrier.is_none() {
                     self.post_frame();
                 }
@@ -314,7 +317,7 @@ impl Conductor {
                 if matches!(self.opening, Beginning::Over) {
                     self.answers.with_frame(FromLab::Ready);
                 }
-                // No leader waits for it, but the first line might.
+                // Preload the console: the cluster does not need it, but the first command will.
                 self.consoles.iter().for_each(ConsoleHandle::load);
                 self.looked_ms = self.hooks.now();
             }
@@ -345,21 +348,21 @@ impl Conductor {
         let members = std::mem::take(&mut window.members);
         let mut batches: Vec<(u16, Vec<Turn<Input>>)> =
             members.into_iter().map(|batch| (batch.actor, batch.turns)).collect();
-        // Whoever has most to do begins first, while the others' batches are still written.
+        // Send the largest batch first, so that it runs while the others are being encoded.
         batches.sort_by_key(|(_, turns)| {
             Reverse(turns.iter().map(|turn| turn.items.len()).sum::<usize>())
         });
         let actors: Vec<u16> = batches.iter().map(|(actor, _)| *actor).collect();
         self.phase = Phase::Window { window, hosts: Vec::new(), answers: Vec::new(), batches };
         for actor in actors {
-            // A local instance answers at once, and its own batch is gone then.
+            // A local instance replies immediately, which removes its batch.
             let Phase::Window { batches, .. } = &self.phase else { break };
             let Some((_, turns)) = batches.iter().find(|(to, _)| *to == actor) else { continue };
             let batch = ToSeatRef { turns, replay: false, want_status: false, look: None };
             frame::encode_into(&batch, &mut self.batch);
             self.send_batch(actor);
         }
-        // While the workers are busy.
+        // Run the hosts while the workers are busy.
         if let Phase::Window { window, hosts, .. } = &mut self.phase {
             *hosts = self.lab.run_hosts(window);
             self.lab.catch_up();
@@ -367,7 +370,7 @@ impl Conductor {
         self.finish_phase();
     }
 
-    /// Asks every instance how its member is; the frame follows when all have answered.
+    /// Requests every member's status. The frame is posted when all have replied.
     pub(crate) fn ask_statuses(&mut self) {
         let open: Vec<u16> = (0..self.seats.len() as u16)
             .filter(|actor| self.seats[usize::from(*actor)].is_some())
@@ -407,7 +410,7 @@ impl Conductor {
         self.hooks.post(frame::encode(message));
     }
 
-    /// Instances and answers follow what happened to processes and consoles.
+    /// Updates instances and pending replies for process and console events.
     pub(crate) fn take_lab_events(&mut self) {
         for event in self.lab.take_events() {
             match event {
@@ -455,8 +458,8 @@ impl Conductor {
         }
     }
 
-    /// Asks the lab's own leader or, without one, the running member that applied most; the answer
-    /// comes to [`Conductor::looked`].
+    /// Reads stored state from the leader of the lab's own cluster or, without one, from the
+    /// running member with the highest applied index. The result goes to [`Conductor::looked`].
     pub(crate) fn ask_look(&mut self, look: &Look, wanted: Wanted) {
         self.lab.catch_up();
         let seat = |actor: u16| self.seats.get(usize::from(actor)).and_then(Option::as_ref);

@@ -1,4 +1,4 @@
-//! The conductor's exports: `web/worker.js` calls them one at a time, never from inside each other.
+//! The conductor's exports. `web/worker.js` calls them one at a time, never re-entrantly.
 
 use std::cell::RefCell;
 
@@ -20,7 +20,7 @@ pub fn conductor_init(hooks: Hooks) {
     HOOKS.set(Some(hooks));
 }
 
-/// A message of the page.
+/// Handles a message from the page.
 #[wasm_bindgen]
 pub fn conductor_message(bytes: &[u8]) {
     match frame::decode::<ToLab>(bytes) {
@@ -42,7 +42,7 @@ pub fn conductor_trap(actor: u32, seat: u32, text: String, done: Vec<u8>) {
     with_conductor(|conductor| conductor.answer(actor as u16, seat, done.into(), Some(text)));
 }
 
-/// Time has passed.
+/// Called when the timer fires.
 #[wasm_bindgen]
 pub fn conductor_timer() {
     with_conductor(Conductor::timer);

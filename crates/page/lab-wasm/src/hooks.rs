@@ -1,4 +1,4 @@
-//! What `web/worker.js` does for the conductor.
+//! The functions that `web/worker.js` provides to the conductor.
 
 use wasm_bindgen::prelude::wasm_bindgen;
 
@@ -11,7 +11,7 @@ extern "C" {
     #[wasm_bindgen(method)]
     pub(crate) fn post(this: &Hooks, bytes: Vec<u8>);
 
-    /// Makes an instance for a member: in a worker of that name, or here.
+    /// Creates a member's instance, in a new worker with that name or in this worker.
     #[wasm_bindgen(method)]
     pub(crate) fn seat(this: &Hooks, actor: u32, name: &str, seat: u32, worker: bool)
     -> SeatHandle;
@@ -20,13 +20,13 @@ extern "C" {
     #[wasm_bindgen(method)]
     pub(crate) fn now(this: &Hooks) -> f64;
 
-    /// Calls `conductor_timer` after that time; 0 means as soon as messages were looked at. There
-    /// is one alarm: setting it again replaces it.
+    /// Calls `conductor_timer` after `ms`. 0 means as soon as pending messages are handled. There
+    /// is one timer, so each call replaces the previous one.
     #[wasm_bindgen(method)]
     pub(crate) fn later(this: &Hooks, ms: f64);
 
-    /// A place for the console's instance, whose module is not fetched yet: the plain one, or that of machines
-    /// with Kubernetes.
+    /// Creates a handle for a console instance without fetching its module, which is the plain one
+    /// or the one with Kubernetes.
     #[wasm_bindgen(method)]
     pub(crate) fn console(this: &Hooks, options: Vec<u8>, has_kubernetes: bool) -> ConsoleHandle;
 
@@ -34,16 +34,15 @@ extern "C" {
     #[derive(Clone)]
     pub(crate) type ConsoleHandle;
 
-    /// Fetches the module and makes the instance; `conductor_timer` is called when that is done, one
-    /// way or the other.
+    /// Fetches and instantiates the module. Calls `conductor_timer` on success or failure.
     #[wasm_bindgen(method)]
     pub(crate) fn load(this: &ConsoleHandle);
 
-    /// It can take turns.
+    /// Whether the instance is ready for turns.
     #[wasm_bindgen(method)]
     pub(crate) fn ready(this: &ConsoleHandle) -> bool;
 
-    /// Why it never will.
+    /// The error, if loading failed.
     #[wasm_bindgen(method)]
     pub(crate) fn failure(this: &ConsoleHandle) -> Option<String>;
 
@@ -51,14 +50,15 @@ extern "C" {
     #[wasm_bindgen(method)]
     pub(crate) fn turn(this: &ConsoleHandle, bytes: Vec<u8>) -> Vec<u8>;
 
-    /// A question beside its turns, which changes nothing.
+    /// A read-only query outside the turns.
     #[wasm_bindgen(method)]
     pub(crate) fn ask(this: &ConsoleHandle, bytes: Vec<u8>) -> Vec<u8>;
 
     /// A member's instance.
     pub(crate) type SeatHandle;
 
-    /// Hands it a batch. A local instance answers at once, a worker later (none).
+    /// Sends a batch. A local instance returns its reply. A worker returns `None` and replies
+    /// later.
     #[wasm_bindgen(method)]
     pub(crate) fn run(this: &SeatHandle, bytes: &[u8]) -> Option<LocalAnswer>;
 
@@ -66,13 +66,13 @@ extern "C" {
     #[wasm_bindgen(method)]
     pub(crate) fn end(this: &SeatHandle);
 
-    /// What takes a member's answer away.
+    /// The buffer that carries a member's reply out of its instance.
     pub type Carrier;
 
     #[wasm_bindgen(method)]
     pub(crate) fn load(this: &Carrier, bytes: &[u8]);
 
-    /// What a local instance answers.
+    /// The reply of a local instance.
     pub(crate) type LocalAnswer;
 
     #[wasm_bindgen(method, getter)]

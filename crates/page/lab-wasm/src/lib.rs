@@ -1,11 +1,11 @@
-//! `lab.wasm`: the lab in a Web Worker, as conductor or as one member.
+//! `lab.wasm`: the lab in a Web Worker, as the conductor or as one member.
 //!
-//! `web/worker.js` makes one instance of it for each role and is the only caller. Every member has
-//! an instance of its own, in a worker of its own or, with `?workers=0`, beside the conductor's in
-//! one worker: a trap ends that instance and nothing else. What crosses the border are postcard
-//! bytes ([`seat::ToSeat`], [`seat::FromSeat`], [`frame::ToLab`], [`frame::FromLab`]).
+//! `web/worker.js` creates one instance per role and is the only caller. Each member has a separate
+//! instance, so a trap ends only that member. It runs in its own worker or, with `?workers=0`, in
+//! the conductor's. Values cross the boundary as postcard bytes ([`seat::ToSeat`],
+//! [`seat::FromSeat`], [`frame::ToLab`], [`frame::FromLab`]).
 //!
-//! A shell: the only part of the lab that knows of JavaScript. It draws no chance of its own.
+//! This is the only part of the lab that interfaces with JavaScript. It uses no OS randomness.
 
 #![deny(clippy::unwrap_used)]
 

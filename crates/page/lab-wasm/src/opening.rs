@@ -1,7 +1,8 @@
-//! What a session begins with: a script that runs before anybody looks on.
+//! The opening: a setup script that runs before the session is shown.
 //!
-//! It is entered at the first leader while the time stands still, however long the console takes to load,
-//! and runs as fast as it can. So it makes the same cluster each time, as `etcd-lab sh` does.
+//! It is entered when the first leader is elected, with time paused until the console has loaded,
+//! and runs at maximum speed. It therefore produces the same cluster every time, as `etcd-lab sh`
+//! does.
 
 use frame::{FromLab, Opening, Speed};
 
@@ -10,17 +11,17 @@ use crate::conductor::Conductor;
 /// The host whose console the page shows.
 const HOST: &str = "client";
 
-/// How far the opening is.
+/// The progress of the opening.
 pub(crate) enum Beginning {
-    /// Until the console is there.
+    /// Waiting for the console to load.
     Waits(Opening),
-    /// The number of its line.
+    /// Running, with this exec ID.
     Runs(u64),
     Over,
 }
 
 impl Conductor {
-    /// Enters the opening as soon as it can be.
+    /// Starts the opening once the console has loaded.
     pub(crate) fn open(&mut self) {
         if !matches!(self.opening, Beginning::Waits(_)) || self.console_loads() {
             return;
@@ -34,7 +35,7 @@ impl Conductor {
         }
     }
 
-    /// People go on from here, at the speed that the opening has left, if it chose one.
+    /// Hands over to the user, at the speed that the opening set, or else the default.
     pub(crate) fn opened(&mut self) {
         self.opening = Beginning::Over;
         if self.pace.speed() == Speed::Max {

@@ -1,5 +1,5 @@
-//! Who talks to whom: programs on the left, the API server in the middle, etcd on the right. Everybody has a line to
-//! the API server, and it alone has one to etcd.
+//! The communication diagram: clients on the left, the API server in the middle, etcd on the right.
+//! Every client connects to the API server, and only the API server connects to etcd.
 
 use frame::Micros;
 use frame::kubernetes::{CallerView, ServerView};
@@ -10,16 +10,16 @@ use crate::measure::Style;
 use crate::place::num;
 use crate::{Item, Language, Shape, item, plural, text, texts};
 
-/// The names of the two in the middle and on the right.
+/// The labels of the API server and etcd.
 pub const SERVER: &str = "kube-apiserver";
 pub const ETCD: &str = "etcd";
 
 const BOX_HEIGHT: f64 = 36.0;
 const GAP: f64 = 8.0;
-/// Who has asked something since then is drawn as busy.
+/// A caller with a request this recent is drawn as busy.
 const BUSY_US: Micros = 3_000_000;
 
-/// `kubelet on node01`, where a program runs on several machines.
+/// A caller's label. A kubelet's includes its machine, because there is one per node.
 pub fn name(caller: &CallerView) -> String {
     match Writer::of(&caller.program) {
         Writer::Kubelet => format!("{} {}", caller.program, caller.machine),
@@ -27,7 +27,7 @@ pub fn name(caller: &CallerView) -> String {
     }
 }
 
-/// Callers in the order of the ledger's columns, each once.
+/// The distinct callers, in the order of the write log's columns.
 fn callers(view: &ServerView) -> Vec<CallerView> {
     let mut all: Vec<CallerView> = Vec::new();
     for caller in view.callers.iter().filter(|caller| !caller.program.is_empty()) {
@@ -47,13 +47,13 @@ fn callers(view: &ServerView) -> Vec<CallerView> {
     all
 }
 
-/// How high the picture is.
+/// The height of the diagram.
 pub fn height(view: &ServerView) -> f64 {
     let count = callers(view).len().max(3);
     count as f64 * (BOX_HEIGHT + GAP) + GAP
 }
 
-/// Draws them in a pane of that width. `selected` has its own line to etcd, crossed out where there is none.
+/// Draws the diagram in a pane of that width. A `selected` client gets a crossed-out line to etcd.
 pub fn draw(
     view: &ServerView,
     members: &[String],
@@ -124,7 +124,7 @@ fn place((x, y): (f64, f64), width: f64, name: &str, about: &str, is_selected: b
     let class = if is_selected { "program chosen" } else { "program" };
     let mut items = vec![item(class, Shape::Path(path))];
     let middle = x + width / 2.0;
-    // The part that tells programs apart is at the end.
+    // Drop the common `kube-` prefix if the name does not fit.
     let short = name.strip_prefix("kube-").unwrap_or(name).to_string();
     let is_alone = about.is_empty();
     let up = if is_alone { -4.5 } else { 2.5 };
@@ -136,7 +136,7 @@ fn place((x, y): (f64, f64), width: f64, name: &str, about: &str, is_selected: b
     items
 }
 
-/// Why somebody has a line to etcd, or none.
+/// The explanation of why a program does or does not connect to etcd.
 pub fn why(name: &str) -> &'static str {
     texts(match name {
         SERVER => {
@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn everybody_has_a_line_to_the_server_and_it_alone_one_to_etcd() {
+    fn clients_connect_to_the_api_server_and_only_it_connects_to_etcd() {
         let callers = vec![
             caller("kubelet", "node01"),
             caller("kubectl", "controlplane"),

@@ -1,11 +1,11 @@
-//! Writes in the order in which they were made, a column for each kind of writer.
+//! The write log: writes in order, with a column for each kind of writer.
 
 use frame::kubernetes::{Deed, ServerView, WriteView};
 
 use super::ROOT;
 use crate::texts;
 
-/// Who writes. What has no column of its own is a client.
+/// The kind of writer. Programs without their own column count as clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Writer {
     Client,
@@ -13,7 +13,7 @@ pub enum Writer {
     Scheduler,
     Kubelet,
     Server,
-    /// Past the API server.
+    /// A direct write to etcd that bypasses the API server.
     Hand,
 }
 
@@ -58,19 +58,19 @@ pub fn sign(deed: Deed) -> &'static str {
     }
 }
 
-/// Whether it only says that somebody is still there.
+/// Whether the key is a lease, whose writes are only heartbeats.
 pub fn is_lease(key: &str) -> bool {
     key.strip_prefix(ROOT).is_some_and(frame::kubernetes::is_lease)
 }
 
-/// One view of what several API servers tell. Each hears of the others' writes and cannot say whose they are.
+/// Merges the views of several API servers. Each sees the others' writes but not who made them.
 pub fn joined(all: Vec<ServerView>) -> ServerView {
     let mut joined = ServerView::default();
     for view in all {
         joined.callers.extend(view.callers);
         joined.writes.extend(view.writes);
     }
-    // Of the same write the one comes first that names who has asked for it.
+    // Among duplicates of a write, keep the one that names its writer.
     let order = |write: &WriteView| (write.revision, write.key.clone(), write.program.is_empty());
     joined.writes.sort_by_cached_key(order);
     joined.writes.dedup_by(|next, kept| next.revision == kept.revision && next.key == kept.key);
@@ -78,7 +78,7 @@ pub fn joined(all: Vec<ServerView>) -> ServerView {
     joined
 }
 
-/// Programs that hear of a write, since they watch where its key is.
+/// The programs whose watches cover the key.
 pub fn watchers(view: &ServerView, key: &str) -> Vec<String> {
     let hears =
         |prefix: &String| key.strip_prefix(prefix.as_str()).is_some_and(|it| it.starts_with('/'));
@@ -102,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lease_is_what_lies_in_a_directory_of_leases() {
+    fn leases_are_recognised_by_their_key_prefix() {
         for key in ["leases/kube-system/a", "masterleases/10.0.0.1", "peerserverleases/a"] {
             assert!(is_lease(&format!("/registry/{key}")), "{key}");
         }
@@ -113,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn several_servers_tell_of_each_write_once_and_who_has_asked_for_it() {
+    fn merged_views_list_each_write_once_with_its_writer() {
         let one = ServerView {
             writes: vec![write(5, "/registry/a", "kubectl"), write(6, "/registry/b", "")],
             ..ServerView::default()
@@ -134,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn who_watches_a_directory_hears_of_keys_in_it() {
+    fn a_prefix_watcher_is_listed_for_keys_under_the_prefix() {
         let watches = vec!["/registry/pods".to_string()];
         let caller =
             CallerView { program: "kube-scheduler".into(), watches, ..CallerView::default() };

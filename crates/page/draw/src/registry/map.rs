@@ -1,6 +1,6 @@
-//! What takes the room below `/registry`: an area for each resource, as large as its keys are many or its values long.
+//! A treemap of `/registry`: one area per resource, proportional to its key count or size in bytes.
 //!
-//! Areas are laid out so that none is much longer than wide (Bruls, Huizing and van Wijk's squarified treemaps).
+//! Uses the squarified layout of Bruls, Huizing and van Wijk, which keeps areas close to square.
 
 use frame::PairView;
 
@@ -9,27 +9,27 @@ use crate::measure::Style;
 use crate::place::num;
 use crate::{Language, Shape, item, plural, text, words};
 
-/// A resource's part of all keys.
+/// A resource's share of the keys.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Share {
     /// Its directory: `pods`, `services/specs`.
     pub name: String,
     pub keys: u64,
-    /// Keys and values.
+    /// The total size of keys and values.
     pub bytes: u64,
 }
 
-/// Where something lies: left, top, width, height.
+/// A rectangle: left, top, width, height.
 type Area = (f64, f64, f64, f64);
 
-/// What each resource has, the largest first by name where they are alike.
+/// The key count and size of each resource, in key order.
 pub fn shares(pairs: &[PairView]) -> Vec<Share> {
     let mut shares: Vec<Share> = Vec::new();
     for pair in pairs {
         let key = String::from_utf8_lossy(&pair.key);
         let name = directory(key.strip_prefix(ROOT).unwrap_or(&key));
         let bytes = pair.key.len() as u64 + pair.value_bytes;
-        // Keys of a resource follow each other.
+        // A resource's keys are contiguous.
         match shares.last_mut().filter(|last| last.name == name) {
             Some(share) => (share.keys, share.bytes) = (share.keys + 1, share.bytes + bytes),
             None => shares.push(Share { name: name.into(), keys: 1, bytes }),
@@ -38,7 +38,8 @@ pub fn shares(pairs: &[PairView]) -> Vec<Share> {
     shares
 }
 
-/// Services have two directories in one, and custom resources are below their group, whose name has a dot.
+/// A key's resource prefix. It has two segments for services, and for custom resources, whose group
+/// name contains a dot.
 fn directory(path: &str) -> &str {
     let end = |from: usize| path[from..].find('/').map(|at| from + at);
     match end(0) {
@@ -88,16 +89,16 @@ pub fn draw(
     shares.iter().zip(areas).map(part).collect()
 }
 
-/// Areas in the proportion of their weights, which fall.
+/// Lays out areas in proportion to `weights`, which must be in descending order.
 fn layout(weights: &[f64], mut free: Area) -> Vec<Area> {
     let mut areas = Vec::with_capacity(weights.len());
     let mut rest = weights;
     while !rest.is_empty() {
         let sum: f64 = rest.iter().sum();
         let (x, y, width, height) = free;
-        // What one unit of weight takes, and the side along which a row stands.
+        // The area per unit of weight, and the length of the side that the row runs along.
         let (scale, side) = (width * height / sum, width.min(height));
-        // The longest side of the worst area, by its shortest.
+        // The worst aspect ratio in a row.
         let worst = |row: &[f64]| {
             let deep = row.iter().sum::<f64>() * scale / side;
             let worst = |weight: &f64| {

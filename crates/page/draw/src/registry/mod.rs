@@ -1,7 +1,8 @@
-//! Kubernetes' `/registry`, drawn: who has written what (`ledger`), what takes the room ([`map`]), and who talks to whom
-//! ([`callers`]).
+//! Views of Kubernetes' `/registry`: the write log (`ledger`), the treemap ([`map`]) and the
+//! communication diagram ([`callers`]).
 //!
-//! All three are functions of what machines tell ([`frame::kubernetes`]) or of a look at keys.
+//! All three are functions of the machines' reports ([`frame::kubernetes`]) or of a read of the
+//! keys.
 
 pub mod callers;
 pub mod ledger;
@@ -12,7 +13,7 @@ use crate::Item;
 /// Where an API server keeps its objects: the default of its `--etcd-prefix`.
 pub const ROOT: &str = "/registry/";
 
-/// Shapes that belong together and can be pressed.
+/// A clickable group of shapes.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Part {
     pub name: String,

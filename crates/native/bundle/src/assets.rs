@@ -1,8 +1,8 @@
 //! Content-hashed names: `./ui.wasm` in a source becomes `./ui-1a2b3c4d.wasm` in the build.
 //!
-//! Sources name each other by plain literals (`"./lab.js"`, `url(./favicon.svg)`).
-//! A file's hash covers its text after rewriting, so names change exactly when something below a file
-//! has changed; files are therefore named in dependency order. `index.html` keeps its name.
+//! Sources refer to each other by plain literals (`"./lab.js"`, `url(./favicon.svg)`). A file's
+//! hash covers its text after rewriting, so its name changes exactly when it or a dependency
+//! changes. Files are therefore named in dependency order. `index.html` keeps its name.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,13 +12,14 @@ use site::names::hashed_name;
 /// The page itself: the root of the references, and the only name that never changes.
 pub const INDEX: &str = "index.html";
 
-/// wasm-bindgen's glue: it names import modules as if they were files, so only what exists is a reference.
+/// wasm-bindgen's glue names import modules like files, so there only existing files count as
+/// references.
 const GLUE: [&str; 4] = ["console.js", "kube.js", "lab.js", "ui.js"];
 
 /// Files by name, before or after hashing.
 pub type Files = BTreeMap<String, Vec<u8>>;
 
-/// What [`hash_names`] makes of a set of sources.
+/// The result of [`hash_names`].
 pub struct Hashed {
     /// Contents by final name.
     pub files: Files,
@@ -28,11 +29,11 @@ pub struct Hashed {
     pub unused: Vec<String>,
 }
 
-/// Names every file that `index.html` reaches after its content and rewrites the references. Files that
-/// come `later` keep their names: nobody knows their content yet.
+/// Renames every file reachable from `index.html` by its content hash and rewrites the references.
+/// Files in `later` keep their names, because they have not been built yet.
 ///
 /// # Errors
-/// When a reference has no file, references form a circle, or a text is not UTF-8.
+/// When a referenced file is missing, references form a cycle, or a text is not UTF-8.
 pub fn hash_names(sources: &Files, later: &[String]) -> Result<Hashed> {
     let mut order = Vec::new();
     visit(INDEX, sources, later, &mut Vec::new(), &mut order)?;
@@ -87,7 +88,7 @@ fn is_text(name: &str) -> bool {
     [".html", ".js", ".css", ".svg"].iter().any(|suffix| name.ends_with(suffix))
 }
 
-/// Names behind every quoted or parenthesised `./name.ext` or `./folder/name.ext` of a text.
+/// The names in every quoted or parenthesised `./name.ext` or `./dir/name.ext` of a text.
 fn references(text: &str) -> BTreeSet<String> {
     literals(text).map(|(_, name)| name.to_owned()).collect()
 }
@@ -160,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn a_change_renames_exactly_the_files_above_it() {
+    fn a_change_renames_exactly_the_file_and_its_dependants() {
         let before = hash_names(&page(), &[]).unwrap().names;
         let mut changed = page();
         changed.insert("ui.js".into(), b"export { x }; fetch('./later.wasm')".to_vec());
@@ -186,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn a_missing_file_and_a_circle_are_named() {
+    fn missing_files_and_cycles_are_reported() {
         let missing = sources(&[("index.html", "'./boot.js'")]);
         let error = hash_names(&missing, &[]).err().expect("missing").to_string();
         assert_eq!(error, "index.html refers to ./boot.js, which does not exist");

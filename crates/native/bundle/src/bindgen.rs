@@ -1,10 +1,10 @@
-//! From a compiled wasm module to a module and its JavaScript glue.
+//! Runs wasm-bindgen to produce a module and its JavaScript glue.
 //!
-//! `ui` is an ordinary ES module with one instance per page.
-//! `lab` must be instantiated many times in one worker (`?workers=0`), and wasm-bindgen's glue keeps its
-//! instance in module-level variables; so its glue is wrapped into a function, and each call of
-//! `create()` makes a set of variables, hence an instance, of its own. A dynamic import for each would do
-//! the same and lose the worker's first message.
+//! `ui` is an ordinary ES module with one instance per page. `lab` must be instantiated many times
+//! in one worker (`?workers=0`), but wasm-bindgen's glue keeps its instance in module-level
+//! variables. Its glue is therefore wrapped in a function, so that each call of `create()` gets
+//! separate variables and a separate instance. A dynamic import per instance would work too, but
+//! would lose the worker's first message.
 
 use std::fs;
 use std::path::Path;
@@ -14,7 +14,7 @@ use site::names::short_hash;
 use wasm_bindgen_cli_support::Bindgen;
 use xtask::page::Glue;
 
-/// The pair that takes the place of one compiled module.
+/// The output of wasm-bindgen for one module.
 pub struct Bound {
     pub js: Vec<u8>,
     pub wasm: Vec<u8>,
@@ -22,11 +22,12 @@ pub struct Bound {
 
 /// Runs wasm-bindgen over `input`. `keep_names` keeps function names for readable traps.
 ///
-/// The glue never guesses where its module is: the page passes it in. What was made of the same input
-/// before still lies in `scratch` and is taken from there: most changes touch one module.
+/// The glue has no default module path: the page passes it in. Output for an unchanged input is
+/// reused from `scratch`, since most changes touch only one module.
 ///
 /// # Errors
-/// When wasm-bindgen refuses the module, or it brings JavaScript snippets, which have no place here.
+/// When wasm-bindgen rejects the module, or the module has JavaScript snippets, which are not
+/// supported.
 pub fn bind(
     name: &str,
     input: &Path,
@@ -37,7 +38,7 @@ pub fn bind(
     let mut bindgen = Bindgen::new();
     bindgen.input_path(input).out_name(name).typescript(false).omit_default_module_path(true);
     bindgen.remove_name_section(!keep_names).remove_producers_section(!keep_names);
-    // The page's second module shares the table of functions, which is one of those.
+    // The page's second module shares the function table, which is a linker export.
     bindgen.keep_lld_exports(glue == Glue::Module);
     match glue {
         Glue::Module => bindgen.web(true)?,

@@ -1,4 +1,4 @@
-//! Precompressed twins of a file: brotli for the browsers, gzip for everything else.
+//! Precompressed copies of a file: brotli for browsers, gzip for other clients.
 
 use std::io::Write;
 
@@ -6,7 +6,7 @@ use anyhow::Result;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 
-/// How hard to try: 11 is brotli's best and slow, 1 is quick.
+/// The compression level: fastest or smallest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Effort {
     Quick,
@@ -54,7 +54,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn both_codings_give_back_what_went_in() {
+    fn both_encodings_round_trip() {
         let text = "key index, revisions, range; ".repeat(400).into_bytes();
         for effort in [Effort::Quick, Effort::Best] {
             let mut plain = Vec::new();

@@ -1,12 +1,12 @@
-//! What a wasm module asks of its surroundings.
+//! Checks a Wasm module's imports.
 //!
-//! The lab's determinism rests on `lab.wasm` having no way to ambient randomness: its import section
-//! may name wasm-bindgen's own functions and nothing that smells of `crypto`.
+//! The lab's determinism depends on `lab.wasm` having no access to OS randomness. It may import
+//! only wasm-bindgen's functions, and none with a name such as `crypto` or `random`.
 
 use anyhow::{Result, bail};
 use wasmparser::{Parser, Payload};
 
-/// Parts of names that mean ambient randomness.
+/// Substrings of import names that indicate OS randomness.
 const FORBIDDEN: [&str; 4] = ["crypto", "getrandom", "mscrypto", "random"];
 
 /// Module and name of every import of a wasm module.
@@ -72,7 +72,7 @@ mod tests {
     }
 
     #[test]
-    fn randomness_and_strangers_are_refused() {
+    fn random_and_foreign_imports_are_rejected() {
         for (module, name, allowed) in [
             ("wbg", "__wbg_postMessage_1a2b", true),
             ("./worker_bg.js", "__wbg_log_1", true),
@@ -90,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_wasm_is_an_error() {
+    fn input_that_is_not_wasm_is_an_error() {
         assert!(imports(b"<!doctype html>").is_err());
     }
 }

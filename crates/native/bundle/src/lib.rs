@@ -1,6 +1,6 @@
-//! From compiled wasm modules and sources to the page: wasm-bindgen's glue, hashed names, precompressed
-//! twins, a static folder. Crate `xtask` compiles the modules and calls this as a program, so that what it
-//! needs is built while they are.
+//! Builds the static site from compiled Wasm modules and sources: wasm-bindgen's glue, hashed names
+//! and precompressed copies. Crate `xtask` compiles the modules and runs this as a separate
+//! program, so that the bundler's dependencies compile in parallel with them.
 
 pub mod assets;
 pub mod bindgen;
@@ -46,7 +46,7 @@ pub fn bundle(workspace: &Workspace, purpose: Purpose, dir: &Path) -> Result<Siz
     step("static files", || write(&sources, &lessons, purpose, dir))
 }
 
-/// Every file of the page under its source name, the made ones included.
+/// Every file of the page by source name, including generated ones.
 fn sources(workspace: &Workspace, purpose: Purpose) -> Result<Files> {
     let mut files = static_sources(&workspace.root)?;
     files.extend(words::tables(&workspace.root)?);
@@ -55,7 +55,7 @@ fn sources(workspace: &Workspace, purpose: Purpose) -> Result<Files> {
         _ => None,
     };
     let modules = MODULES.iter().filter(|module| !module.comes_later(purpose));
-    // Each takes seconds, and none needs another.
+    // Each module takes seconds and they are independent, so process them in parallel.
     let made: Vec<Result<Files>> = std::thread::scope(|scope| {
         let started: Vec<_> = modules
             .map(|module| scope.spawn(|| made(workspace, purpose, module, optimiser.as_ref())))
@@ -69,7 +69,8 @@ fn sources(workspace: &Workspace, purpose: Purpose) -> Result<Files> {
     Ok(files)
 }
 
-/// Puts a module that came later beside a page that has been made, under the names that it asks for.
+/// Adds a module that finished compiling later to an already built page, under the unhashed names
+/// that the page requests.
 ///
 /// # Errors
 /// When there is no such module, or it cannot be written.
@@ -109,7 +110,7 @@ fn made(
         }
         None => fs::read(&input)?,
     };
-    // What it saves of lab.wasm is 0.4 % after compression, and it makes every put slower.
+    // wasm-opt saves only 0.4% of compressed lab.wasm and makes every put slower.
     if let Some(optimiser) = optimiser.filter(|_| name != "lab") {
         wasm = optimiser.shrink(file, wasm)?;
     }
@@ -124,7 +125,7 @@ fn made(
     Ok(files)
 }
 
-/// What a first paint needs of the module; the rest is put into `files`.
+/// Returns the part of the module needed for first paint, and adds the rest to `files`.
 #[cfg(feature = "split")]
 fn first_half(
     input: &Path,
@@ -155,7 +156,7 @@ fn with_loader(glue: Vec<u8>) -> Result<Vec<u8>> {
     Ok(glue)
 }
 
-/// The module without what nobody calls.
+/// Removes unused protobuf reflection code from the module.
 fn snipped(input: &Path, workspace: &Workspace) -> Result<PathBuf> {
     let (wasm, count, bytes) = snip(&fs::read(input)?)?;
     println!("   left {count} functions of protobuf's reflection out of lab.wasm: {bytes} bytes");
@@ -166,8 +167,8 @@ fn snipped(input: &Path, workspace: &Workspace) -> Result<PathBuf> {
     Ok(path)
 }
 
-/// Puts the index of the lessons among the sources, and gives back the lessons that it names: source name,
-/// name in the build, and bytes.
+/// Adds the lesson index to the sources, and returns its lessons as (source name, final name,
+/// bytes).
 fn lessons(dir: &Path, sources: &mut Files) -> Result<Vec<(String, String, Vec<u8>)>> {
     let bundle = lesson::bundle(&texts_below(dir)?, &hashed_name).map_err(|problems| {
         let lines: Vec<String> = problems.iter().map(|p| format!("lessons/{p}")).collect();
@@ -185,7 +186,7 @@ fn lessons(dir: &Path, sources: &mut Files) -> Result<Vec<(String, String, Vec<u
     Ok(lessons)
 }
 
-/// `index.html` and the assets that lie directly in `web/`.
+/// `index.html` and the assets directly in `web/`.
 fn static_sources(root: &Path) -> Result<Files> {
     let web = root.join("web");
     let index = [root.join(INDEX), web.join(INDEX)].into_iter().find(|path| path.is_file());
@@ -203,7 +204,8 @@ fn static_sources(root: &Path) -> Result<Files> {
     Ok(files)
 }
 
-/// The policy forbids inline code, so the page must not hold any, and must state the policy itself.
+/// Checks that the page declares the content security policy and has no inline code, which that
+/// policy forbids.
 fn check_index(html: &str) -> Result<()> {
     let flat = html.split_whitespace().collect::<Vec<_>>().join(" ");
     if !flat.contains(&format!("content=\"{CSP}\"")) {
@@ -220,7 +222,8 @@ fn check_index(html: &str) -> Result<()> {
     Ok(())
 }
 
-/// Hashes, compresses and writes; the old folder is replaced only when all of the new one is there.
+/// Hashes, compresses and writes the files. The old directory is replaced only when the new one is
+/// complete.
 fn write(
     sources: &Files,
     lessons: &[(String, String, Vec<u8>)],
@@ -260,7 +263,7 @@ fn twins(path: &Path, raw: &[u8], purpose: Purpose) -> Result<(usize, usize)> {
     use crate::compress::{Effort, brotli, gzip};
     let effort = if purpose == Purpose::Test { Effort::Quick } else { Effort::Best };
     let mut sizes = [0; 2];
-    // An installed program keeps one of the two.
+    // The installed program embeds only the gzip copy.
     let wanted = if purpose == Purpose::Install { 1 } else { 2 };
     for (at, (suffix, code)) in [("gz", gzip as Code), ("br", brotli)].into_iter().enumerate() {
         if at < wanted {
@@ -277,7 +280,7 @@ fn twins(path: &Path, raw: &[u8], purpose: Purpose) -> Result<(usize, usize)> {
 #[cfg(feature = "twins")]
 type Code = fn(&[u8], crate::compress::Effort) -> Result<Vec<u8>>;
 
-/// On loopback nothing is gained by them.
+/// Compression gains nothing on loopback.
 #[cfg(not(feature = "twins"))]
 fn twins(_: &Path, _: &[u8], purpose: Purpose) -> Result<(usize, usize)> {
     if purpose != Purpose::Serve {

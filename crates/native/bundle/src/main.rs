@@ -1,4 +1,4 @@
-//! What `cargo xtask` calls once wasm modules are compiled.
+//! The bundler program, which `cargo xtask` runs once the Wasm modules are compiled.
 
 use std::path::Path;
 use std::process::ExitCode;

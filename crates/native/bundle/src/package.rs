@@ -1,4 +1,4 @@
-//! The archives that others install: the page for a static host, and an npm package that serves it.
+//! The release archives: the page for a static host, and an npm package that serves it.
 
 use std::fs::{self, File};
 use std::path::Path;
@@ -11,9 +11,9 @@ use xtask::workspace::files_below;
 
 /// The release that the archives are named for.
 const VERSION: &str = env!("CARGO_PKG_VERSION");
-/// What the npm package has beside the page.
+/// The npm package's files other than the page.
 const NPM_FILES: [&str; 3] = ["package.json", "etcd-lab.js", "README.md"];
-/// Stands for the release in [`NPM_FILES`].
+/// The version placeholder in [`NPM_FILES`].
 const VERSION_PLACE: &str = "0.0.0";
 
 /// Writes both archives of the release page into `out`.
@@ -37,12 +37,13 @@ pub fn package(root: &Path, page: &Path, out: &Path) -> Result<()> {
         let text = fs::read_to_string(sources.join(name))?.replace(VERSION_PLACE, VERSION);
         npm.add(&format!("package/{name}"), text.as_bytes())?;
     }
-    // A site that takes the files from there compresses them by itself, and loopback needs none of it.
+    // Omit compressed copies: sites that use the package compress for themselves, and loopback
+    // needs no compression.
     npm.add_page("package/site", page, |name| !name.ends_with(".br") && !name.ends_with(".gz"))?;
     npm.finish()
 }
 
-/// A compressed archive whose bytes depend on nothing but its files.
+/// A reproducible compressed archive: its bytes depend only on its files.
 struct Archive {
     builder: Builder<GzEncoder<File>>,
     path: std::path::PathBuf,

@@ -1,4 +1,4 @@
-//! The size of each part of a build, against the budgets for transfer.
+//! The size of each part of a build, checked against the transfer budgets.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -12,10 +12,10 @@ use crate::assets::INDEX;
 pub const CLUSTER_BUDGET_BYTES: usize = 940 * 1024;
 /// Brotli bytes up to first paint.
 pub const PAINT_BUDGET_BYTES: usize = 300 * 1024;
-/// Brotli bytes that `kube.wasm` has more than `console.wasm`, in whose place it comes.
+/// Brotli bytes by which `kube.wasm` may exceed `console.wasm`, which it replaces.
 pub const KUBERNETES_BUDGET_BYTES: usize = 900 * 1024;
 
-/// What the browser needs before it can draw anything.
+/// The files needed for first paint.
 const FIRST_PAINT: [&str; 6] = [INDEX, "boot.js", "style.css", "small.css", "ui.js", "ui.wasm"];
 
 /// Bytes of one file in its three forms.
@@ -39,7 +39,7 @@ impl Size {
 /// Sizes of all parts by source name.
 pub type Sizes = BTreeMap<String, Size>;
 
-/// What is fetched once the cluster runs, or when somebody uses it.
+/// Files fetched once the cluster is running, or on first use.
 const ON_DEMAND: [&str; 8] = [
     "cheats.tsv",
     "console.js",
@@ -51,12 +51,12 @@ const ON_DEMAND: [&str; 8] = [
     "later.wasm",
 ];
 
-/// Where the lessons are, which are fetched when somebody wants to learn.
+/// The directory of lessons, which are fetched on demand.
 const LESSONS: &str = "lessons/";
-/// Where the page's words in other languages are, each fetched by those who have chosen it.
+/// The directory of translations, each fetched only when its language is chosen.
 const WORDS: &str = "words/";
 
-/// Whether a running cluster waits for the part of that name.
+/// Whether the part must be loaded before the cluster can run.
 pub fn is_early(name: &str) -> bool {
     !ON_DEMAND.contains(&name) && !name.starts_with(LESSONS) && !name.starts_with(WORDS)
 }
@@ -84,7 +84,7 @@ pub fn first_paint(sizes: &Sizes) -> Size {
     parts.fold(Size::default(), |sum, size| sum.plus(*size))
 }
 
-/// What a cluster with Kubernetes fetches more than one without.
+/// The extra transfer for a cluster with Kubernetes.
 fn kubernetes(sizes: &Sizes) -> Size {
     let [with, without] =
         ["kube.wasm", "console.wasm"].map(|name| sizes.get(name).copied().unwrap_or_default());
@@ -95,7 +95,7 @@ fn kubernetes(sizes: &Sizes) -> Size {
     }
 }
 
-/// The sums that have a budget: what, how much, and at most.
+/// The totals that have a budget: label, size and budget.
 fn budgeted(sizes: &Sizes) -> [(&'static str, Size, usize); 3] {
     [
         ("to first paint", first_paint(sizes), PAINT_BUDGET_BYTES),
@@ -125,8 +125,7 @@ pub fn table(sizes: &Sizes) -> String {
     out
 }
 
-/// Every part and the sums, a line each: what, then bytes raw, as gzip and as brotli, with tabs
-/// between.
+/// Every part and total as a tab-separated line: name, then raw, gzip and brotli bytes.
 pub fn rows(sizes: &Sizes) -> String {
     let sums = budgeted(sizes).map(|(what, size, _)| (what, size));
     let parts = sizes.iter().map(|(name, size)| (name.as_str(), *size));

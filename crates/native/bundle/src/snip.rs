@@ -1,11 +1,12 @@
-//! What the linker must keep and nobody ever calls: protobuf's descriptors, reflection and text format.
+//! Removes code that the linker must keep but that is never called: protobuf's descriptors,
+//! reflection and text format.
 //!
-//! One `{:?}` of a message in one of raft-rs's panics makes them all reachable through vtables, half a
-//! megabyte of code. Their functions get an empty body here; wasm-opt then folds those into one and
-//! drops what only they used. Formatting a message prints nothing instead, so that such a panic still
-//! ends with the rest of its words; anything else would trap, which ends a member as the panic would.
+//! A single `{:?}` of a message in a raft-rs panic makes all of it reachable through vtables, half
+//! a megabyte of code. Its functions get an empty body here, and wasm-opt then merges those and
+//! drops code that only they used. Formatting a message prints nothing, so such a panic still shows
+//! the rest of its text. Any other call traps, which ends the member as the panic would.
 //!
-//! raft-rs's log lines, which nobody reads either, are compiled out by features of `slog`.
+//! raft-rs's log statements, which are also unused, are compiled out by features of `slog`.
 
 use anyhow::{Result, bail};
 use wasmparser::{KnownCustom, Name, Parser, Payload, TypeRef};
@@ -20,7 +21,7 @@ const NEVER_CALLED: [&str; 7] = [
     "8protobuf11text_format",
     "descriptor_static",
 ];
-/// The one way in.
+/// The only entry point that can be called.
 const FORMAT: &str = "8protobuf11text_format3fmt";
 
 /// No locals, `unreachable`, `end`.
@@ -28,10 +29,11 @@ const TRAP: [u8; 3] = [0x00, 0x00, 0x0b];
 /// No locals, `i32.const 0`, `end`: `Ok(())`.
 const NOTHING_PRINTED: [u8; 4] = [0x00, 0x41, 0x00, 0x0b];
 
-/// The module without those bodies, how many there were, and how many bytes they had.
+/// Returns the module without those bodies, their count and their total size.
 ///
 /// # Errors
-/// When the module is malformed or none of the names is in it: then they are spelled another way now.
+/// When the module is malformed, or none of the names occurs, which means that their mangling has
+/// changed.
 pub(crate) fn snip(wasm: &[u8]) -> Result<(Vec<u8>, usize, usize)> {
     let names = names(wasm)?;
     let mut imported = 0;
@@ -113,7 +115,7 @@ fn put_code(out: &mut Vec<u8>, bodies: &[Vec<u8>]) {
     put_section(out, 10, &section);
 }
 
-/// A section behind its number and length.
+/// Writes a section with its ID and length.
 pub(crate) fn put_section(out: &mut Vec<u8>, id: u8, bytes: &[u8]) {
     out.push(id);
     put_number(out, bytes.len());

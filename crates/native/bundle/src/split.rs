@@ -1,12 +1,13 @@
-//! `ui.wasm` in two: what a first paint needs, and what comes later.
+//! Splits `ui.wasm` into the code needed for first paint and the code loaded later.
 //!
-//! The page marks the place (`web/src/components/later.rs`), the linker leaves in the module who refers to whom,
-//! and `wasm_split_cli_support` follows that: what is reached from the mark alone goes into `later.wasm`. Both
-//! have one memory and one table of functions, so a call from one into the other goes through that table.
+//! The page marks the split point (`web/src/components/later.rs`), the linker keeps the
+//! relocations, and `wasm_split_cli_support` moves everything reachable only from that point into
+//! `later.wasm`. The two modules share one memory and one function table, and calls between them go
+//! through the table.
 //!
-//! The library would have a script beside the two that imports the page's own. Here the glue holds the loader
-//! itself (`later.js`): names are hashes of contents, so that no two files can name each other, and a host that
-//! serves wasm as another type is not a reason to stop.
+//! The library would generate a separate loader script that imports the page's glue. Here the
+//! loader (`later.js`) is inlined into the glue instead, because files with content-hashed names
+//! cannot refer to each other. It also tolerates hosts that serve Wasm with the wrong MIME type.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -20,15 +21,16 @@ use crate::snip::put_section;
 
 /// The second module, as the page fetches it.
 pub(crate) const LATER: &str = "later.wasm";
-/// What the first one imports the loader from.
+/// The module from which the first half imports the loader.
 const LINK: &str = "./later.js";
-/// Stands in the glue for that.
+/// The code that replaces that import in the glue.
 const LOADER: &str = include_str!("later.js");
 
-/// Cuts the compiled module in two: the path of the first, which wasm-bindgen still has to see, and the second.
+/// Splits the compiled module. Returns the path of the first half, which still needs wasm-bindgen,
+/// and the bytes of the second.
 ///
 /// # Errors
-/// When the module was compiled without the feature `split`, or without what the linker knows.
+/// When the module was compiled without the feature `split` or without relocations.
 pub(crate) fn split(input: &Path, workspace: &Workspace) -> Result<(PathBuf, Vec<u8>)> {
     let dir = workspace.scratch("split");
     let _ = fs::remove_dir_all(&dir);
@@ -41,10 +43,10 @@ pub(crate) fn split(input: &Path, workspace: &Workspace) -> Result<(PathBuf, Vec
     Ok((first, second))
 }
 
-/// Puts the loader into wasm-bindgen's glue.
+/// Inlines the loader into wasm-bindgen's glue.
 ///
 /// # Errors
-/// When the glue does not import it, or not as it used to.
+/// When the glue does not import the loader in the expected form.
 pub(crate) fn with_loader(glue: &str) -> Result<String> {
     let is_import = |line: &&str| line.starts_with("import * as ") && line.contains(LINK);
     let line = glue.lines().find(is_import).context("the glue imports no loader")?;
@@ -52,7 +54,7 @@ pub(crate) fn with_loader(glue: &str) -> Result<String> {
     Ok(glue.replacen(line, &LOADER.replace("LATER", name), 1))
 }
 
-/// Without names of functions, which a release build has nowhere.
+/// Strips custom sections, including function names, as in the rest of a release build.
 fn without_names(wasm: &[u8]) -> Result<Vec<u8>> {
     let mut out = wasm[..8].to_vec();
     for payload in Parser::new(0).parse_all(wasm) {

@@ -1,6 +1,7 @@
-//! npm's binaryen, if it is to be had: the release build is smaller with it and whole without it.
+//! Optional size optimisation with binaryen from npm. Without it the release build is larger but
+//! still works.
 //!
-//! `lab.wasm` is left as it is: there is next to nothing to save there, and every put would be slower.
+//! `lab.wasm` is not optimised: it would barely shrink, and every put would be slower.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -14,7 +15,7 @@ use crate::sizes::is_early;
 
 const PACKAGE: &str = "binaryen@132";
 
-/// What rustc emits today; older defaults of wasm-opt refuse some of it.
+/// The Wasm features that rustc emits. wasm-opt's defaults reject some of them.
 const FEATURES: [&str; 7] = [
     "--enable-bulk-memory",
     "--enable-nontrapping-float-to-int",
@@ -25,8 +26,9 @@ const FEATURES: [&str; 7] = [
     "--enable-simd",
 ];
 
-/// Left alone it puts each function that has one caller into that one. A browser compiles whole functions, at their
-/// first call and again once they run often, so it would compile much that never runs; they compress worse, too.
+/// By default wasm-opt inlines every function that has one caller. Browsers compile whole
+/// functions, on first call and again when hot, so they would compile much code that never runs.
+/// The result also compresses worse.
 const INLINING: [&str; 2] = ["--one-caller-inline-max-function-size", "40"];
 
 /// An installed wasm-opt.
@@ -36,7 +38,8 @@ pub(crate) struct WasmOpt {
 }
 
 impl WasmOpt {
-    /// Installs binaryen below the target folder; says in one line when it cannot.
+    /// Installs binaryen under the target directory. Prints one line and returns `None` if that
+    /// fails.
     pub(crate) fn ensure(workspace: &Workspace) -> Option<WasmOpt> {
         let scratch = workspace.scratch("binaryen");
         let program = scratch.join("node_modules/.bin/wasm-opt");
@@ -56,8 +59,8 @@ impl WasmOpt {
         Some(WasmOpt { program, scratch })
     }
 
-    /// Optimises for size; gives the input back when the result is not smaller. For some thousand bytes
-    /// more it takes minutes more, which only those parts are worth that a cluster waits for.
+    /// Optimises for size, and returns the input if the result is not smaller. `--converge` takes
+    /// minutes to save a few kilobytes, so it is used only for parts needed to start the cluster.
     ///
     /// # Errors
     /// When wasm-opt fails, which means that [`FEATURES`] lacks something.

@@ -1,5 +1,4 @@
-//! Tables of the page's words, one for each language, as the page fetches them; and one of a language that
-//! only tests speak.
+//! Builds the page's translation tables: one per language, and a pseudo-locale for tests.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -11,7 +10,7 @@ use xtask::workspace::files_below;
 
 use crate::assets::Files;
 
-/// English as no language has it, for tests: accents and brackets show what is no text of the page.
+/// The pseudo-locale. Its accents and brackets reveal text that bypasses translation.
 const PSEUDO: &str = "en-XA";
 
 /// The tables that the page fetches, by their names in the build.
@@ -40,7 +39,7 @@ pub(crate) fn tables(root: &Path) -> Result<Files> {
     Ok(tables)
 }
 
-/// Lines of an English text, a tab and the other one, in the order that `draw::Language` wants.
+/// Lines of English text, a tab and the translation, sorted as `draw::Language` requires.
 fn table(name: &str, pairs: impl Iterator<Item = (String, String)>) -> (String, Vec<u8>) {
     let pairs: BTreeMap<String, String> = pairs.collect();
     let lines: String =

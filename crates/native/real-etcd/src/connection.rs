@@ -13,8 +13,8 @@ use tokio::net::TcpStream;
 use crate::message::{Frames, frame};
 use crate::status::status_of;
 
-/// How much the other side may send ahead on a stream and on the connection. HTTP/2's own 64 KiB
-/// would make a thousand watchers wait for each other.
+/// The flow control windows of a stream and of the connection. HTTP/2's default of 64 KiB would
+/// make a thousand watchers wait for each other.
 const STREAM_WINDOW: u32 = 4 << 20;
 const CONNECTION_WINDOW: u32 = 16 << 20;
 /// Calls that one connection may have open; h2 itself begins with 100.
@@ -35,7 +35,7 @@ impl Connection {
     /// Unavailable, with the system's text.
     pub async fn open(address: &str) -> Result<Connection, Status> {
         let socket = TcpStream::connect(address).await.map_err(unavailable)?;
-        // A small request must not wait for the answer to the one before.
+        // Disable Nagle's algorithm so that small requests are not delayed.
         socket.set_nodelay(true).map_err(unavailable)?;
         let (requests, driver) = h2::client::Builder::new()
             .initial_window_size(STREAM_WINDOW)
@@ -45,7 +45,7 @@ impl Connection {
             .handshake(socket)
             .await
             .map_err(unavailable)?;
-        // What goes wrong with the connection is seen by each call on it.
+        // Connection errors are reported by each call.
         tokio::spawn(async move { drop(driver.await) });
         Ok(Connection { requests, authority: address.to_owned() })
     }
@@ -70,10 +70,10 @@ impl Connection {
         }
     }
 
-    /// The same with messages.
+    /// Like [`Connection::call`], with typed messages.
     ///
     /// # Errors
-    /// As [`Connection::call`]; Internal when the answer cannot be read.
+    /// As [`Connection::call`]; Internal when the response cannot be decoded.
     pub async fn unary<A: Message, B: Message + Default>(
         &self,
         method: &str,
@@ -123,7 +123,7 @@ pub struct Sender {
 }
 
 impl Sender {
-    /// Sends a message; it never waits, what cannot leave yet is kept.
+    /// Sends a message without waiting. Data that cannot be sent yet is buffered.
     ///
     /// # Errors
     /// Unavailable when the stream has ended.
@@ -131,7 +131,7 @@ impl Sender {
         self.body.send_data(frame(message), false).map_err(unavailable)
     }
 
-    /// Sends the last message and says that it is the last.
+    /// Sends a final message and half-closes the stream.
     ///
     /// # Errors
     /// As [`Sender::send`].
@@ -139,7 +139,7 @@ impl Sender {
         self.body.send_data(frame(message), true).map_err(unavailable)
     }
 
-    /// Says that no more will be sent.
+    /// Half-closes the stream.
     ///
     /// # Errors
     /// As [`Sender::send`].
@@ -147,7 +147,7 @@ impl Sender {
         self.body.send_data(Bytes::new(), true).map_err(unavailable)
     }
 
-    /// Gives the stream up: the server sees its context cancelled.
+    /// Resets the stream, which cancels the server's context.
     pub fn cancel(&mut self) {
         self.body.send_reset(h2::Reason::CANCEL);
     }
@@ -166,7 +166,7 @@ pub struct Receiver {
 }
 
 impl Receiver {
-    /// The next message; `None` once the stream has ended well.
+    /// The next message, or `None` once the stream has ended with OK.
     ///
     /// # Errors
     /// The status that ended the stream.
@@ -192,7 +192,7 @@ impl Receiver {
                 State::Body(body) => match body.data().await {
                     Some(piece) => {
                         let piece = piece.map_err(unavailable)?;
-                        // Room for the next: without this the server would stop after one window.
+                        // Release flow control capacity, or the server would stop after one window.
                         body.flow_control().release_capacity(piece.len()).map_err(unavailable)?;
                         self.frames.add(&piece);
                     }

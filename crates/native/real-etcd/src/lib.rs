@@ -1,12 +1,12 @@
-//! A real etcd beside the lab's own: a minimal gRPC client for it, and clusters of it on loopback.
+//! Runs a real etcd for comparison with the lab: a minimal gRPC client, and clusters on loopback.
 //!
 //! Tests compare the lab's member with a real one request by request, and `cargo xtask bench`
-//! measures both in one run. Of gRPC there is what that needs: unary calls and streams over HTTP/2
-//! with prior knowledge, the metadata that etcd reads, and the status of the trailers. Left out: TLS,
-//! compression, deadlines, retries and balancing. [`Solo`] is the lab's side of a comparison: one
-//! member with its clock and its files.
+//! measures both in one run. The client has only the gRPC features that this needs: unary calls and
+//! streams over HTTP/2 with prior knowledge, the metadata that etcd reads, and status trailers.
+//! Left out: TLS, compression, deadlines, retries and balancing. [`Solo`] is the lab's side of a
+//! comparison: one member with its clock and its files.
 //!
-//! A shell: native only, and never part of a wasm module.
+//! This crate does real I/O. It is native only and never part of a Wasm module.
 
 #![deny(clippy::unwrap_used)]
 

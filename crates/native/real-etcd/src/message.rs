@@ -1,4 +1,4 @@
-//! gRPC's framing of messages in a body: one byte that tells of compression, four with the length.
+//! gRPC message framing: a one-byte compression flag and a four-byte length before each message.
 
 use bytes::{Buf, BufMut, Bytes, BytesMut};
 use proto::{Code, Status};
@@ -6,7 +6,7 @@ use proto::{Code, Status};
 /// Bytes before each message.
 const PREFIX: usize = 5;
 
-/// A message as it travels.
+/// Prefixes a message with its frame header.
 pub fn frame(message: &[u8]) -> Bytes {
     let mut framed = BytesMut::with_capacity(PREFIX + message.len());
     framed.put_u8(0);
@@ -15,22 +15,22 @@ pub fn frame(message: &[u8]) -> Bytes {
     framed.freeze()
 }
 
-/// Puts messages together from the pieces in which a body arrives.
+/// Reassembles messages from the chunks of a body.
 #[derive(Debug, Default)]
 pub struct Frames {
     pending: BytesMut,
 }
 
 impl Frames {
-    /// Takes the next piece.
+    /// Appends the next chunk.
     pub fn add(&mut self, piece: &[u8]) {
         self.pending.extend_from_slice(piece);
     }
 
-    /// The next whole message, if it is there.
+    /// The next complete message, if there is one.
     ///
     /// # Errors
-    /// Internal for a compressed message: nobody has asked for one.
+    /// Internal for a compressed message, since the client never requests compression.
     pub fn take(&mut self) -> Result<Option<Bytes>, Status> {
         let Some((prefix, rest)) = self.pending.split_first_chunk::<PREFIX>() else {
             return Ok(None);
@@ -67,7 +67,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn messages_come_out_as_they_went_in_however_they_are_cut(
+        fn messages_round_trip_with_any_chunking(
             messages in prop::collection::vec(prop::collection::vec(any::<u8>(), 0..40), 0..8),
             cut in 1usize..20,
         ) {
@@ -85,7 +85,7 @@ mod tests {
         }
 
         #[test]
-        fn any_bytes_at_all_are_borne(bytes in prop::collection::vec(any::<u8>(), 0..200)) {
+        fn arbitrary_bytes_never_panic(bytes in prop::collection::vec(any::<u8>(), 0..200)) {
             let mut frames = Frames::default();
             frames.add(&bytes);
             while let Ok(Some(_)) = frames.take() {}

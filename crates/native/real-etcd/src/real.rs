@@ -1,5 +1,5 @@
-//! Real etcd on this machine: found, started on loopback with its data in memory, and ended by
-//! process id.
+//! Finds the etcd installed on this machine, starts it on loopback with its data on tmpfs, and
+//! stops it by process ID.
 
 use std::fs;
 use std::io;
@@ -14,9 +14,9 @@ use proto::{Code, Metadata, Status, method};
 
 use crate::Connection;
 
-/// Names the program, where `etcd` of the search path is not the one wanted.
+/// The environment variable that overrides the `etcd` on `PATH`.
 pub const ETCD_VARIABLE: &str = "ETCD_LAB_REAL_ETCD";
-/// Memory as a file system; without it data goes to the folder for temporary files.
+/// A tmpfs. If it does not exist, data goes to the temporary directory.
 const MEMORY_DISK: &str = "/dev/shm";
 /// How long a cluster may take to its first leader.
 const PATIENCE: Duration = Duration::from_secs(20);
@@ -39,11 +39,11 @@ pub struct RealCluster {
 }
 
 impl RealCluster {
-    /// Starts so many members on free ports of loopback and waits until all know a leader. `flags`
-    /// are added to each one's.
+    /// Starts `members` members on free loopback ports and waits until all have a leader. `flags`
+    /// are passed to each.
     ///
     /// # Errors
-    /// The system's, or what the members last wrote when they do not come up.
+    /// An I/O error, or the tail of the members' logs if they fail to start.
     pub async fn start(program: &Path, members: usize, flags: &[&str]) -> io::Result<RealCluster> {
         let ports = free_ports(2 * members)?;
         let (clients, peers) = ports.split_at(members);
@@ -83,12 +83,12 @@ impl RealCluster {
         &self.endpoints
     }
 
-    /// What the members say of their release: `3.4.23`.
+    /// The version that the members report, such as `3.4.23`.
     pub fn version(&self) -> &str {
         &self.version
     }
 
-    /// Resident memory of each member in bytes, where the system tells it.
+    /// The resident memory of each member in bytes, if the OS reports it.
     pub fn resident_bytes(&self) -> Vec<u64> {
         self.members.iter().filter_map(|member| resident_bytes(member.id())).collect()
     }
@@ -125,7 +125,7 @@ impl RealCluster {
     }
 }
 
-/// One real member on a data directory of the caller's. Dropping it kills its process.
+/// One real member on a data directory that the caller provides. Dropping it kills its process.
 pub struct RealMember {
     process: Child,
     endpoint: String,
@@ -133,11 +133,11 @@ pub struct RealMember {
 }
 
 impl RealMember {
-    /// Starts a member on `data_dir`, whatever lies in it, and waits until it knows a leader. `flags`
-    /// are added to its own. Its log goes to a file beside the directory.
+    /// Starts a member on `data_dir`, with any existing contents, and waits until it has a leader.
+    /// `flags` are appended to its own. Its log goes to a file next to the directory.
     ///
     /// # Errors
-    /// The system's, or what the member last wrote when it does not come up.
+    /// An I/O error, or the tail of the member's log if it fails to start.
     pub async fn start(
         program: &Path,
         name: &str,
@@ -175,7 +175,8 @@ impl RealMember {
         loop {
             match status(&self.endpoint).await {
                 Ok(status) if status.leader != 0 => return Ok(()),
-                // Since 3.6 it tells nothing to strangers where users are on. Who logs in waits for a leader.
+                // Since 3.6, Status requires credentials if auth is enabled. The caller's login
+                // waits for a leader.
                 Err(status) if status == proto::error::user_empty() => return Ok(()),
                 _ => {}
             }
@@ -194,10 +195,10 @@ impl RealMember {
         &self.endpoint
     }
 
-    /// SIGTERM, until it is gone.
+    /// Sends SIGTERM and waits for the process to exit.
     ///
     /// # Errors
-    /// The system's.
+    /// An I/O error.
     pub fn stop(mut self) -> io::Result<()> {
         let pid = self.process.id().to_string();
         Command::new("kill").args(["-TERM", &pid]).status()?;
@@ -216,10 +217,10 @@ impl Drop for RealMember {
     }
 }
 
-/// A new folder of this process's own, in memory where that is to be had. Nobody removes it.
+/// Creates a directory private to this process, on tmpfs if available. The caller must remove it.
 ///
 /// # Errors
-/// The system's.
+/// An I/O error.
 pub fn scratch_dir() -> io::Result<PathBuf> {
     fresh_dir()
 }
@@ -233,7 +234,7 @@ async fn status(endpoint: &str) -> Result<StatusResponse, Status> {
 impl Drop for RealCluster {
     fn drop(&mut self) {
         for member in &mut self.members {
-            // One that has ended by itself cannot be ended again; both is well.
+            // Killing a member that has already exited fails, which is fine.
             let _ = member.kill();
             let _ = member.wait();
         }
@@ -241,14 +242,14 @@ impl Drop for RealCluster {
     }
 }
 
-/// Resident memory of a process of this machine in bytes, where the system tells it.
+/// A process's resident memory in bytes, if the OS reports it.
 fn resident_bytes(pid: u32) -> Option<u64> {
     let status = fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
     let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"))?;
     line.trim().strip_suffix("kB")?.trim().parse::<u64>().ok().map(|kib| kib * 1024)
 }
 
-/// Ports that nobody listens at now. All are held until the last is drawn, so that they differ.
+/// Currently free ports. All stay bound until the last is chosen, so that they are distinct.
 fn free_ports(count: usize) -> io::Result<Vec<u16>> {
     let held: Vec<TcpListener> =
         (0..count).map(|_| TcpListener::bind("127.0.0.1:0")).collect::<io::Result<_>>()?;

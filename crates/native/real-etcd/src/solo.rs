@@ -1,7 +1,7 @@
-//! One member of ours, alone in its cluster, on files that a test can read and change. Its clock is
-//! virtual: it moves when somebody waits for something.
+//! A single-member cluster of the lab's etcd, on files that a test can read and modify. Its virtual
+//! clock advances only while the caller waits for something.
 //!
-//! Left out: anything that a network or a disk could do wrong.
+//! Left out: network and disk faults.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -21,7 +21,7 @@ const PATIENCE_US: u64 = 20_000_000;
 /// Virtual time in which a new leader publishes its name and sets the cluster's version.
 const SETTLING_US: u64 = 6_000_000;
 
-/// A running member. Whoever drives it into a fatal end, or waits for what never comes, panics.
+/// A running member. Its methods panic if the member hits a fatal error or a wait times out.
 pub struct Solo {
     member: Member,
     files: Files,
@@ -30,12 +30,12 @@ pub struct Solo {
     calls: u64,
     /// Disk operations under way.
     writing: Vec<u64>,
-    /// What open streams have told and nobody has taken, by their call.
+    /// Unread messages of open streams, by call ID.
     told: BTreeMap<u64, VecDeque<Bytes>>,
 }
 
 impl Solo {
-    /// The flags of such a member.
+    /// The configuration of a single member.
     pub fn config(profile: Profile) -> MemberConfig {
         let own = PeerConfig { name: "m1".into(), peer_urls: vec!["http://127.0.0.1:2380".into()] };
         MemberConfig {
@@ -49,7 +49,7 @@ impl Solo {
         }
     }
 
-    /// A member on these files that leads by now and has told the cluster about itself.
+    /// Starts a member on these files and waits until it leads and has published its attributes.
     pub fn start(config: MemberConfig, files: Files) -> Solo {
         let mut solo = Solo::launch(config, files);
         solo.lead();
@@ -88,7 +88,7 @@ impl Solo {
         }
     }
 
-    /// Lets so much virtual time pass, with the ticks that are due in it.
+    /// Advances virtual time by `time_us` and runs the ticks that fall due.
     pub fn pass(&mut self, time_us: u64) {
         self.now += time_us;
         while self.now >= self.next_tick {
@@ -96,7 +96,7 @@ impl Solo {
         }
     }
 
-    /// Runs what is due next: the disk's word or a tick.
+    /// Runs the next event: pending disk completions, or else a tick.
     pub fn step(&mut self) -> Vec<Output> {
         if !self.writing.is_empty() {
             self.now += DISK_US;
@@ -129,10 +129,10 @@ impl Solo {
         outputs
     }
 
-    /// The answer's message.
+    /// Makes a unary call and returns the encoded response.
     ///
     /// # Errors
-    /// The member's own.
+    /// The status that the member returned.
     pub fn call(
         &mut self,
         method: &str,
@@ -162,7 +162,7 @@ impl Solo {
         }
     }
 
-    /// Opens a stream with its first message, and gives its number.
+    /// Opens a stream with its first message and returns the call ID.
     pub fn open(&mut self, method: &str, metadata: &Metadata, message: Vec<u8>) -> u64 {
         self.calls += 1;
         let call = self.calls;
@@ -187,13 +187,13 @@ impl Solo {
         }
     }
 
-    /// Closes a stream: what it still tells is not heard.
+    /// Closes a stream and discards any further messages.
     pub fn close(&mut self, call: u64) {
         self.told.remove(&call);
         self.turn(vec![Input::CancelCall { call }]);
     }
 
-    /// The stream of the database, as `etcdctl snapshot save` writes it down.
+    /// The snapshot file, as `etcdctl snapshot save` writes it.
     pub fn snapshot(&mut self, metadata: &Metadata) -> Vec<u8> {
         let request = SnapshotRequest::default().encode_to_vec();
         let call = self.open(method::maintenance::SNAPSHOT, metadata, request);
@@ -207,7 +207,7 @@ impl Solo {
         &self.files
     }
 
-    /// SIGTERM: what it leaves.
+    /// Stops the member as with SIGTERM and returns its files.
     pub fn stop(mut self) -> Files {
         let mut outputs = self.turn(vec![Input::Stop]);
         while !outputs.contains(&Output::Exited) {
@@ -216,7 +216,7 @@ impl Solo {
         self.files
     }
 
-    /// SIGKILL, with nothing under way.
+    /// Stops the member as with SIGKILL, after pending disk writes complete.
     pub fn kill(mut self) -> Files {
         while !self.writing.is_empty() {
             self.step();
@@ -251,7 +251,7 @@ fn perform(files: &mut Files, op: &DiskOp) {
     }
 }
 
-/// What is kept, with what comes before it and behind.
+/// Inserts `kept` into `bytes` at offset `start`.
 fn around(kept: &[u8], bytes: &[u8], start: u64) -> Vec<u8> {
     let (head, tail) = bytes.split_at(start as usize);
     [head, kept, tail].concat()

@@ -1,5 +1,5 @@
-//! The status that ends a call: gRPC puts it into the trailers, or into the headers of an answer
-//! that has no body.
+//! The final status of a gRPC call. It is in the trailers, or in the headers of a response without
+//! a body.
 
 use http::HeaderMap;
 use proto::{Code, Status};
@@ -36,8 +36,7 @@ pub(crate) fn status_of(headers: &HeaderMap) -> Option<Result<(), Status>> {
     Some(Err(Status::new(code, unescape(text))))
 }
 
-/// Undoes gRPC's escaping of a message: `%` and two hexadecimal digits for a byte. What is no such
-/// thing stands for itself.
+/// Decodes gRPC's percent-encoding of a status message. Invalid escapes are kept literally.
 fn unescape(text: &[u8]) -> String {
     let mut bytes = Vec::with_capacity(text.len());
     let mut rest = text;
@@ -91,12 +90,12 @@ mod tests {
 
     proptest! {
         #[test]
-        fn any_text_is_borne(text in prop::collection::vec(any::<u8>(), 0..40)) {
+        fn unescape_never_panics(text in prop::collection::vec(any::<u8>(), 0..40)) {
             unescape(&text);
         }
 
         #[test]
-        fn an_escaped_text_comes_back(text in "\\PC{0,20}") {
+        fn unescape_reverses_percent_encoding(text in "\\PC{0,20}") {
             let escaped: String = text.bytes().map(|byte| format!("%{byte:02X}")).collect();
             prop_assert_eq!(unescape(escaped.as_bytes()), text);
         }

@@ -1,4 +1,4 @@
-//! A folder of the built page, with the precompressed twins that lie beside its files.
+//! Serves the built page from a directory, using the precompressed copies next to its files.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -7,14 +7,14 @@ use std::time::Duration;
 
 use crate::server::{Found, Pages};
 
-/// Serves what lies in a folder. Clones share what is [`Folder::later`].
+/// Serves the files in a directory. Clones share the set of pending files ([`Folder::later`]).
 #[derive(Clone)]
 pub struct Folder {
     root: PathBuf,
     later: Arc<Later>,
 }
 
-/// Files that are still being made, and how long a request for each waits.
+/// Files that are still being built, each with the time for which a request waits.
 #[derive(Default)]
 struct Later {
     files: Mutex<BTreeMap<String, Duration>>,
@@ -26,20 +26,20 @@ impl Folder {
         Folder { root, later: Arc::default() }
     }
 
-    /// Says that a file is still being made. Until [`Folder::arrived`] a request for it waits, and is told
-    /// to come again when its time is over.
+    /// Marks a file as still being built. Until [`Folder::arrived`], a request for it waits up to
+    /// `patience` and then gets a response asking it to retry.
     pub fn later(&self, name: &str, patience: Duration) {
         let mut files = self.later.files.lock().unwrap_or_else(PoisonError::into_inner);
         files.insert(name.to_owned(), patience);
     }
 
-    /// The file is there now, or will never be.
+    /// Marks a pending file as finished, whether or not its build succeeded.
     pub fn arrived(&self, name: &str) {
         self.later.files.lock().unwrap_or_else(PoisonError::into_inner).remove(name);
         self.later.changed.notify_all();
     }
 
-    /// Whether the file is still being made when the request's patience is over.
+    /// Waits for a pending file, and returns whether the wait timed out.
     fn is_late(&self, name: &str) -> bool {
         let files = self.later.files.lock().unwrap_or_else(PoisonError::into_inner);
         let Some(patience) = files.get(name).copied() else { return false };
@@ -80,7 +80,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_request_waits_for_what_is_being_made_or_is_told_to_come_again() {
+    fn a_request_for_a_pending_file_waits_or_is_asked_to_retry() {
         let root = std::env::temp_dir().join(format!("etcd-lab-later-{}", std::process::id()));
         std::fs::create_dir_all(&root).unwrap();
         let pages = Folder::new(root.clone());

@@ -1,7 +1,7 @@
-//! The page's files as a static host serves them: names, types, policy, and a small server on loopback.
+//! Static hosting of the page: file names, MIME types, security policy and a small loopback server.
 //!
-//! `cargo xtask serve`, the browser tests and the installed `etcd-lab serve` all show the page with it.
-//! This is a native shell: it opens sockets and reads files, and knows nothing of the lab.
+//! Used by `cargo xtask serve`, the browser tests and the installed `etcd-lab serve`. This native
+//! crate opens sockets and reads files, and does not depend on the lab.
 
 pub mod folder;
 pub mod listen;

@@ -1,4 +1,4 @@
-//! A port for the page, and the browser that shows it.
+//! Binds a port for the page and opens the browser.
 
 use std::io::ErrorKind;
 use std::net::TcpListener;
@@ -9,11 +9,11 @@ pub const DEFAULT_PORT: u16 = 8080;
 /// How many ports after the wanted one are tried.
 const PORTS_TRIED: u16 = 50;
 
-/// Listens on 127.0.0.1 at the wanted port, or at the next free one; then it says so in one line. Port 0
-/// takes any free one.
+/// Listens on 127.0.0.1 at `port`. If it is taken, uses the next free one and prints a note. Port 0
+/// takes any free port.
 ///
 /// # Errors
-/// When none of them can be had; the text says what to do.
+/// When no port can be bound. The message suggests a fix.
 pub fn listen(port: u16) -> Result<TcpListener, String> {
     let last = port.saturating_add(if port == 0 { 0 } else { PORTS_TRIED });
     for tried in port..=last {
@@ -37,7 +37,7 @@ pub fn listen(port: u16) -> Result<TcpListener, String> {
     Err(format!("ports {port} to {last} on 127.0.0.1 are all taken; --port N chooses another"))
 }
 
-/// Shows the page in the browser where there is a desktop; a line says when that does not work.
+/// Opens the page in the browser if there is a desktop, and prints a note if that fails.
 pub fn open_browser(url: &str) {
     let desktop =
         ["DISPLAY", "WAYLAND_DISPLAY"].iter().any(|name| std::env::var_os(name).is_some());
@@ -73,7 +73,7 @@ mod tests {
         let port = holder.local_addr().unwrap().port();
         match listen(port) {
             Ok(next) => assert!(next.local_addr().unwrap().port() > port),
-            // The very last ports of all.
+            // Possible if the port is at the very end of the range.
             Err(text) => assert!(text.contains("all taken"), "{text}"),
         }
     }

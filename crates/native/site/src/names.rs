@@ -1,8 +1,9 @@
-//! Names that carry the hash of what they name: `ui.wasm` is served as `ui-1a2b3c4d.wasm`, for ever.
+//! Content-hashed file names: `ui.wasm` is served as `ui-1a2b3c4d.wasm`, which can be cached for
+//! ever.
 
 use sha2::{Digest, Sha256};
 
-/// A name with the hash of what it names: `v1.en.bin` becomes `v1.en-1a2b3c4d.bin`.
+/// Adds the content hash to a name: `v1.en.bin` becomes `v1.en-1a2b3c4d.bin`.
 pub fn hashed_name(name: &str, bytes: &[u8]) -> String {
     let (stem, ext) = name.rsplit_once('.').unwrap_or((name, "bin"));
     format!("{stem}-{}.{ext}", short_hash(bytes))
@@ -25,7 +26,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_hashed_name_is_known_again_and_others_are_not() {
+    fn only_hashed_names_are_recognised_as_hashed() {
         let name = hashed_name("lessons/v1.en.bin", b"x");
         assert_eq!(name, "lessons/v1.en-2d711642.bin");
         assert!(is_hashed_name(&name));

@@ -1,14 +1,15 @@
-//! The page in one piece, as it lies in the installed program: every file compressed with gzip, by name.
+//! The page as one archive, embedded in the installed program: gzip-compressed files by name.
 //!
-//! A count, then for each file the lengths of name and content (all `u32`, little-endian), the name, the
-//! content. Nobody but the program that was built with it ever reads it, so it has no version.
+//! The format is a count, then for each file the lengths of name and content (all `u32`,
+//! little-endian), the name and the content. Only the program built with it reads it, so it has no
+//! version.
 
 use std::collections::BTreeMap;
 
 /// Files by name, each compressed with gzip.
 pub type Compressed = BTreeMap<String, Vec<u8>>;
 
-/// All files in one piece.
+/// Packs the files into one archive.
 pub fn pack(files: &Compressed) -> Vec<u8> {
     let number = |length: usize| u32::try_from(length).expect("a page below 4 GB").to_le_bytes();
     let mut out = number(files.len()).to_vec();
@@ -21,7 +22,7 @@ pub fn pack(files: &Compressed) -> Vec<u8> {
     out
 }
 
-/// Names and compressed contents; nothing when the bytes are no packed page.
+/// The names and compressed contents, or `None` if the bytes are not a valid archive.
 pub fn unpack(packed: &'static [u8]) -> Option<BTreeMap<&'static str, &'static [u8]>> {
     let mut rest = packed;
     let mut take = |length: usize| {
@@ -44,7 +45,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_packed_is_unpacked_and_a_part_of_it_is_not() {
+    fn packing_round_trips_and_truncated_input_is_rejected() {
         let files = Compressed::from([
             ("index.html".to_owned(), b"one".to_vec()),
             ("lessons/v1.en.bin".to_owned(), Vec::new()),

@@ -1,8 +1,8 @@
 //! A small static file server on loopback.
 //!
-//! It takes files from [`Pages`], in the best coding that the client accepts, and sends the page's
-//! security policy with every answer. Threads and `std::net` only. It leaves out what a static lab does
-//! not need: ranges, uploads, TLS, directory listings.
+//! It serves files from [`Pages`] in the best encoding that the client accepts, and sends the
+//! page's security policy with every response. It uses only threads and `std::net`. Left out:
+//! ranges, uploads, TLS, directory listings.
 
 use std::borrow::Cow;
 use std::io::{self, BufRead, BufReader, Read, Write};
@@ -33,13 +33,13 @@ pub trait Pages: Send + Sync + 'static {
     fn find(&self, name: &str, accepts: &dyn Fn(&str) -> bool) -> Found;
 }
 
-/// What there is under a name.
+/// The result of a file lookup.
 pub enum Found {
     File {
         coding: Option<&'static str>,
         body: Cow<'static, [u8]>,
     },
-    /// It is still being made.
+    /// The file is still being built.
     Later,
     Nothing,
 }
@@ -77,7 +77,7 @@ impl Server {
         Ok(Server { addr, stop, acceptor: Some(acceptor), asked })
     }
 
-    /// Serves a folder on a free port of 127.0.0.1 and remembers what is asked for; for tests.
+    /// Serves a directory on a free port of 127.0.0.1 and records the requested paths, for tests.
     ///
     /// # Errors
     /// When no port can be bound.
@@ -86,7 +86,7 @@ impl Server {
         Server::run(listener, Arc::new(Folder::new(root)), Some(Asked::default()))
     }
 
-    /// The paths that an [`Server::ephemeral`] was asked for so far.
+    /// The paths requested from a [`Server::ephemeral`].
     pub fn asked(&self) -> Vec<String> {
         let asked = self.asked.as_ref();
         asked.map_or(Vec::new(), |a| a.lock().unwrap_or_else(PoisonError::into_inner).clone())
@@ -121,7 +121,7 @@ impl Drop for Server {
     }
 }
 
-/// What a connection needs to know.
+/// State shared by all connections.
 #[derive(Clone)]
 struct Site {
     pages: Arc<dyn Pages>,
@@ -141,7 +141,7 @@ fn accept(listener: &TcpListener, site: &Site, stop: &Arc<AtomicBool>) {
         }
         let (site, open) = (site.clone(), Arc::clone(&open));
         thread::spawn(move || {
-            // A client that goes away is not the server's trouble.
+            // A client disconnect is not a server error.
             let _ = converse(&stream, &site);
             open.fetch_sub(1, Ordering::Relaxed);
         });

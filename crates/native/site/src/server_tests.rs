@@ -1,4 +1,4 @@
-//! What the static server answers, over a real socket.
+//! Tests the static server's responses over a real socket.
 
 use std::fs;
 use std::io::{Read, Write};

@@ -1,11 +1,11 @@
-//! One set of features for what several builds share, so that it is compiled once.
+//! Unifies the features of shared dependencies so that each is compiled only once.
 //!
-//! A test run compiles in seven steps: the tool behind `cargo xtask`, the bundler, four modules of the page,
-//! the tests. Cargo chooses the features of a package for each step by itself. Where two steps choose
-//! differently, even by one feature that changes nothing, the package is compiled again, and with it all that
-//! stands on it: a quarter of all compiling was that.
+//! A test run has seven builds: `cargo xtask`, the bundler, the page's four Wasm modules and the
+//! tests. Cargo resolves features separately for each. If two builds differ in even one feature of
+//! a package, that package and all its dependants are compiled again, which would account for a
+//! quarter of the compile time.
 //!
-//! Each of those steps depends on this crate, which names the packages in question with the features that they
-//! have in the largest step. It makes macros, and holds none, because what macros are made of has features of its
-//! own; what else `xtask` and the bundler share stands in `xtask`'s manifest. `cargo build --unit-graph` shows
-//! what a step is made of.
+//! Each of those builds depends on this crate, which lists the affected packages with the features
+//! they have in the largest build. It is an empty proc-macro crate because Cargo resolves the
+//! features of proc-macro dependencies separately. Other dependencies shared by `xtask` and the
+//! bundler are listed in `xtask`'s manifest. `cargo build --unit-graph` shows the units of a build.

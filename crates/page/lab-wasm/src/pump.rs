@@ -1,4 +1,5 @@
-//! The conductor's loop: the page's messages, time, and windows, a little wall time at once.
+//! The conductor's loop: handles the page's messages, advances time and runs windows, in short
+//! slices of wall time.
 
 use cluster::{Answer, Ask};
 use frame::{Action, After, Completion, FromLab, Kind, Looked, Measurement, Speed, ToLab};
@@ -9,25 +10,27 @@ use crate::conductor::{Conductor, Wanted};
 use crate::hooks::ConsoleHandle;
 use crate::opening::Beginning;
 
-/// Wall time after which the loop looks at its messages.
+/// The wall time after which the loop yields to handle messages.
 const BUDGET_MS: f64 = 10.0;
-/// Longest nap between two looks at the clock.
+/// The longest sleep between two reads of the clock.
 const NAP_MS_MAX: f64 = 8.0;
-/// The same at rest.
+/// The longest sleep while the page is idle.
 const CALM_NAP_MS_MAX: f64 = 40.0;
-/// A page at rest gets a cluster that only beats this often: a frame costs its thread and every member's.
+/// The frame interval for an idle page and a cluster that only sends heartbeats. Each frame costs
+/// work on the page's thread and on every member's.
 const CALM_FRAME_MS: f64 = 500.0;
-/// While an opening runs: nobody waits for the pictures on the way, and on two cores each of them puts its end off.
+/// The frame interval during an opening. The user is not watching, and on two cores each frame
+/// delays its end.
 const OPENING_FRAME_MS: f64 = 1000.0;
 
-/// A load under way.
+/// A running load benchmark.
 pub(crate) struct Measuring {
     call: u64,
     warm_ms: f64,
     wall_ms: f64,
     /// When the load was ready.
     ready_ms: Option<f64>,
-    /// Where things stood when it began to count; moves on until then.
+    /// The counters at the start of the measurement. They are updated until warm-up ends.
     started_ms: f64,
     started_us: Micros,
     started_events: u64,
@@ -36,7 +39,7 @@ pub(crate) struct Measuring {
     in_flight: u32,
 }
 
-/// Empty rounds under way.
+/// A running benchmark of empty rounds.
 pub(crate) struct Barrier {
     call: u64,
     rounds: u32,
@@ -54,7 +57,7 @@ impl Conductor {
         self.pump();
     }
 
-    /// Goes on until answers are open, nothing is due, or the budget is used up.
+    /// Runs until it must wait for replies, nothing is due, or the time budget is spent.
     pub(crate) fn pump(&mut self) {
         let started_ms = self.hooks.now();
         let mut now_ms = started_ms;
@@ -67,14 +70,14 @@ impl Conductor {
                 self.handle(message);
                 self.take_lab_events();
             }
-            // A look is out: what comes next would take its place.
+            // A state read is pending, and continuing would overwrite its phase.
             if !self.is_idle() {
                 return;
             }
             if self.barrier_round() {
                 continue;
             }
-            // While time is held nothing else would tell the page.
+            // While time is paused, nothing else would trigger a frame when loading ends.
             self.dirty |= self.said_loading && !self.console_loads();
             let wanted = self.want_frame && self.dirty && self.measuring.is_none();
             if (wanted && self.is_frame_due()) || self.answers.is_waiting_for_frame() {
@@ -94,7 +97,8 @@ impl Conductor {
         }
     }
 
-    /// What moves is drawn as often as the page can; what only beats, at times.
+    /// Frames are sent as fast as the page asks for them, except during an opening or with only
+    /// heartbeats to show.
     fn is_frame_due(&self) -> bool {
         let apart_ms = match self.opening {
             Beginning::Runs(_) if self.pace.speed() == Speed::Max => OPENING_FRAME_MS,
@@ -104,14 +108,15 @@ impl Conductor {
         self.hooks.now() - self.posted_ms >= apart_ms
     }
 
-    /// Nobody watches closely, and nothing moves that would wake them.
+    /// Whether the page is idle and the cluster only sends heartbeats.
     fn is_calm(&self) -> bool {
         let is_slow = self.pace.rate_us() < 1_000_000;
         let beats = self.was_calm && !self.lab.world().has_traffic();
         self.at_rest && beats && !is_slow && !self.pace.is_held()
     }
 
-    /// The page's next message; a line waits, and all that follows it, until the console is there.
+    /// The page's next message. One that needs the console blocks the queue until the console has
+    /// loaded.
     fn next_message(&mut self) -> Option<ToLab> {
         let is_line = matches!(
             self.inbox.front(),
@@ -128,13 +133,14 @@ impl Conductor {
         self.inbox.pop_front()
     }
 
-    /// Whether the console is neither there nor known never to come.
+    /// Whether a console has neither loaded nor failed.
     pub(crate) fn console_loads(&self) -> bool {
         let loads = |console: &ConsoleHandle| !console.ready() && console.failure().is_none();
         self.consoles.iter().any(loads)
     }
 
-    /// Runs one window. False: time stands still until a message or the timer comes.
+    /// Runs one window. Returns false if there is nothing to do until a message or the timer
+    /// arrives.
     fn advance(&mut self, now_ms: f64) -> bool {
         self.check_measuring(now_ms);
         let wall_us = ((now_ms - self.looked_ms) * 1000.0) as u64;
@@ -172,11 +178,11 @@ impl Conductor {
         false
     }
 
-    /// Tells the pace how far the run got.
+    /// Reports the run's progress to the pacer.
     pub(crate) fn took_time(&mut self, before: Micros) {
         if self.step.is_none() && self.pace.reached(before, self.lab.now()) {
             self.answers.held();
-            // It has stopped the time where people are to look.
+            // The opening paused time at the point that the user should see.
             if let Beginning::Runs(_) = self.opening {
                 self.opened();
             }
@@ -223,7 +229,7 @@ impl Conductor {
             ToLab::Workers { call } => {
                 self.post(&FromLab::Workers { call, workers: self.worker_reports() });
             }
-            // An unknown host reads nothing.
+            // Input for an unknown host is ignored.
             ToLab::EndOfInput { host } => drop(self.lab.end_of_input(&host)),
             ToLab::Edited { host, edit, text } => drop(self.lab.edited(&host, edit, text)),
             ToLab::Complete { call, host, line, cursor } => {
@@ -249,7 +255,7 @@ impl Conductor {
         }
     }
 
-    /// Looks at what the step's goals go by; the judgement follows.
+    /// Requests the state that the step's goals need. They are checked when it arrives.
     fn judge(&mut self, call: u64) {
         match self.lab.step_look().cloned() {
             Some(look) => self.ask_look(&look, Wanted::Judge { call }),
@@ -260,7 +266,7 @@ impl Conductor {
         }
     }
 
-    /// Answers a Tab, or asks what the cluster has first.
+    /// Completes a line, first reading the cluster's state if necessary.
     pub(crate) fn complete(
         &mut self,
         call: u64,
@@ -284,7 +290,7 @@ impl Conductor {
         }
     }
 
-    /// Enters a line; its number, if it could be.
+    /// Submits a line and returns its exec ID, or `None` on failure.
     pub(crate) fn exec(&mut self, call: u64, host: &str, line: &str) -> Option<u64> {
         let exec = match self.consoles.iter().find_map(ConsoleHandle::failure) {
             Some(text) => Err(format!("the console could not be loaded: {text}")),
@@ -330,7 +336,7 @@ impl Conductor {
         self.answers.check_health(|port| lab.world().is_settled(port));
     }
 
-    /// Actions about time, of the page or (without a call) of a console.
+    /// Handles a time control action from the page or, if `call` is `None`, from a console.
     pub(crate) fn time_action(&mut self, call: Option<u64>, action: &Action) {
         self.dirty = true;
         let now = self.lab.now();
@@ -386,7 +392,7 @@ impl Conductor {
         });
     }
 
-    /// Starts one of the rounds that are asked for; reports after the last.
+    /// Starts the next benchmark round, or reports the result after the last.
     fn barrier_round(&mut self) -> bool {
         let Some(barrier) = &mut self.barrier else { return false };
         if barrier.left > 0 {

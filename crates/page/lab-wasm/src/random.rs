@@ -1,7 +1,7 @@
-//! The getrandom 0.2 backend of this module: a counter.
+//! This module's getrandom 0.2 backend: a counter.
 //!
-//! Only raft-rs asks for ambient chance, and what it draws is overwritten before anything reads it
-//! (see crate `member`), so the bytes do not matter; that they never come from the platform does.
+//! Only raft-rs asks for OS randomness, and the value is overwritten before it is read (see crate
+//! `member`). The bytes therefore do not matter, as long as they never come from the platform.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 

@@ -1,7 +1,7 @@
-//! The console host, whose code is a module of its own and runs in an instance beside this one.
+//! A proxy for the console host, which is a separate Wasm module and instance in the same worker.
 //!
-//! Nothing is asked of it before a person enters a line, so the conductor can go on without it until
-//! then; lines wait for it in the page's inbox.
+//! The console is not needed until the user enters a line, so the conductor runs without it until
+//! then. Lines wait in the inbox until it has loaded.
 
 use cluster::{
     Actor, Answer, Ask, Console, ConsoleTurn, HostInput, HostOptions, HostOutput, Micros, Prompt,
@@ -9,12 +9,12 @@ use cluster::{
 
 use crate::hooks::ConsoleHandle;
 
-/// What a question gets whose module could not be loaded.
+/// The error for queries if the module could not be loaded.
 const NOT_THERE: &str = "the console could not be loaded";
 
 pub(crate) struct RemoteConsole {
     handle: ConsoleHandle,
-    /// Without its outputs.
+    /// The last turn, without its outputs.
     last: ConsoleTurn,
 }
 

@@ -1,25 +1,26 @@
-//! Memory ahead of need.
+//! Grows linear memory ahead of need.
 //!
-//! The allocator asks for one page when it has none left. After every such step a browser counts the
-//! whole memory as new and collects its garbage, and a busy member took hundreds of steps a second. So
-//! an instance that has grown is given a good part more at once.
+//! The allocator grows memory one page at a time. After each growth the browser counts the whole
+//! memory as newly allocated and collects garbage, which a busy member would trigger hundreds of
+//! times a second. So once an instance has grown, it reserves a fraction of its size in one step.
 
 use std::cell::Cell;
 
-/// An instance that has grown gets this part of its size more.
+/// An instance that has grown reserves its size divided by this.
 const AHEAD_DIVISOR: u64 = 8;
 
 thread_local! {
     static SEEN_BYTES: Cell<u64> = const { Cell::new(0) };
 }
 
-/// To be called between two pieces of work, when little is needed for the moment.
+/// Reserves memory if the instance has grown. Call it between units of work, when little is
+/// allocated.
 pub(crate) fn make() {
     if bytes() > SEEN_BYTES.get() {
-        // Taken and given back: the allocator keeps it.
+        // Allocate and free a block. The allocator keeps the memory.
         let ahead = (bytes() / AHEAD_DIVISOR) as usize;
         let mut room: Vec<u8> = Vec::new();
-        // Without it this goes on as before, a page at a time.
+        // On failure, memory just keeps growing a page at a time.
         let _ = std::hint::black_box(&mut room).try_reserve_exact(ahead);
         drop(room);
         SEEN_BYTES.set(bytes());

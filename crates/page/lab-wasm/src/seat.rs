@@ -1,4 +1,4 @@
-//! A member's side: one instance, one member, one batch at a time.
+//! The member side: each instance runs one member, one batch at a time.
 
 use std::cell::RefCell;
 
@@ -24,25 +24,26 @@ pub(crate) struct ToSeatRef<'a> {
 /// A batch for a member's instance.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub(crate) struct ToSeat {
-    /// Everything that is due in one window, by instant; empty to ask for the status alone.
+    /// The inputs due in one window, by instant. Empty to request only the status.
     pub(crate) turns: Vec<Turn<Input>>,
-    /// Past turns that bring a new instance to where its member was: outputs are only hashed.
+    /// Whether these are past turns that bring a new instance up to date. Their outputs are only
+    /// hashed.
     pub(crate) replay: bool,
     pub(crate) want_status: bool,
-    /// What is wanted of what the member has stored.
+    /// The stored state to read.
     pub(crate) look: Option<Look>,
 }
 
-/// What came of it.
+/// The reply to a batch.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct FromSeat {
-    /// What came of each turn; empty after a replay.
+    /// The result of each turn. Empty after a replay.
     pub(crate) done: Vec<TurnDone>,
     pub(crate) status: Option<MemberStatus>,
     pub(crate) looked: Option<Looked>,
     /// After a replay: the hash of its turns.
     pub(crate) digest: u64,
-    /// Who answers: the worker's name, the instance's own number, and its batches so far.
+    /// The sender: the worker's name, the instance ID and its batch count.
     pub(crate) name: String,
     pub(crate) instance: u64,
     pub(crate) batches: u64,
@@ -50,8 +51,8 @@ pub(crate) struct FromSeat {
 }
 
 impl FromSeat {
-    /// Writes it over what the buffer holds; the bytes of its outputs, which it has no longer then, stand
-    /// behind the rest ([`cluster::take_parts`]).
+    /// Encodes the reply into `buffer`, replacing its contents. The outputs' payloads are moved out
+    /// of `self` and appended raw ([`cluster::take_parts`]).
     fn write(&mut self, buffer: &mut Vec<u8>) {
         let parts = take_parts(&mut self.done);
         let sizes: Vec<usize> = parts.iter().map(Bytes::len).collect();
@@ -59,10 +60,10 @@ impl FromSeat {
         parts.iter().for_each(|part| buffer.extend_from_slice(part));
     }
 
-    /// Reads what [`FromSeat::write`] has written.
+    /// Decodes the output of [`FromSeat::write`].
     ///
     /// # Errors
-    /// When it was something else.
+    /// When the bytes are malformed.
     pub(crate) fn read(bytes: &Bytes) -> Result<FromSeat, String> {
         let (sizes, mut answer): (Vec<usize>, FromSeat) = frame::decode(bytes)?;
         let start = bytes.len().saturating_sub(sizes.iter().sum());
@@ -84,12 +85,12 @@ thread_local! {
     static SEAT: RefCell<Seat> = RefCell::default();
     /// The batch's completed turns: still readable when a later one traps.
     static DONE: RefCell<Vec<TurnDone>> = const { RefCell::new(Vec::new()) };
-    /// Room for the answer.
+    /// A reusable buffer for the reply.
     static ANSWER: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
     static PANIC: RefCell<String> = const { RefCell::new(String::new()) };
 }
 
-/// Names this instance: the worker it lives in and a number that no other instance has.
+/// Sets this instance's worker name and unique ID.
 #[wasm_bindgen]
 pub fn seat_init(name: String, instance: f64) {
     SEAT.with_borrow_mut(|seat| {
@@ -98,8 +99,8 @@ pub fn seat_init(name: String, instance: f64) {
     });
 }
 
-/// Runs a batch and loads the answer. A trap leaves it unfinished: then [`seat_done`] tells what was
-/// completed.
+/// Runs a batch and passes the reply to `carrier`. After a trap, [`seat_done`] returns the
+/// completed turns.
 #[wasm_bindgen]
 pub fn seat_run(bytes: &[u8], carrier: &Carrier) {
     let batch: ToSeat = match frame::decode(bytes) {
@@ -134,7 +135,7 @@ pub fn seat_run(bytes: &[u8], carrier: &Carrier) {
     room::make();
 }
 
-/// After a trap: what came of the turns that were completed before it.
+/// After a trap: the results of the turns completed before it.
 #[wasm_bindgen]
 pub fn seat_done() -> Vec<u8> {
     let done = DONE.with(|done| done.try_borrow().map(|done| done.clone()).unwrap_or_default());

@@ -1,9 +1,9 @@
-//! Files of a member with 100,000 keys, ours and a real etcd's: how long a snapshot, a restore and a
-//! restart take, and how large the snapshot is. Prints `row<TAB>what<TAB>value<TAB>mode` lines for
-//! `cargo xtask bench files`.
+//! Benchmarks snapshot, restore and restart time, and snapshot size, for a member with 100,000
+//! keys, in the lab and in a real etcd. Prints `row<TAB>label<TAB>value<TAB>mode` lines for `cargo
+//! xtask bench files`.
 //!
-//! Ours is measured inside one process; of the real one, programs are started and waited for, so that
-//! what an operator waits is compared with what a page waits.
+//! The lab's member is measured in-process. The real one is measured by running its programs to
+//! completion, so the comparison is between an operator's wait and the page's.
 
 use std::path::Path;
 use std::process::Command;
@@ -66,7 +66,7 @@ fn ours() {
             ours.step();
         }
     }
-    // As `kill -9` would leave it: the log alone has the keys.
+    // The files as `kill -9` would leave them: only the WAL has the keys.
     let killed = ours.files().clone();
     let started = Instant::now();
     let file = ours.snapshot(&Metadata::default());

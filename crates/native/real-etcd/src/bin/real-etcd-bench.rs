@@ -1,9 +1,10 @@
-//! Loads a real etcd of three members on loopback as the lab's own loads do, and prints
-//! `row<TAB>what<TAB>value<TAB>mode` lines for `cargo xtask bench beside-etcd`. With a kind of load and
-//! a number of requests in flight (`put 100`), only that one.
+//! Runs the lab's benchmark loads against a real three-member etcd on loopback, and prints
+//! `row<TAB>label<TAB>value<TAB>mode` lines for `cargo xtask bench beside-etcd`. Given a load and a
+//! number of requests in flight (`put 100`), it runs only that one.
 //!
-//! Each request in flight is a task of its own that waits for its answer before it asks again, as so
-//! many clients would; the tasks share a dozen connections, four to each member, on one thread.
+//! Each request in flight is a separate task that waits for its response before sending the next,
+//! like an independent client. The tasks run on one thread and share twelve connections, four per
+//! member.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -46,7 +47,7 @@ fn main() {
 
 async fn bench(program: &std::path::Path, loads: &[(LoadKind, u32)]) -> Result<(), Status> {
     for (kind, in_flight) in loads {
-        // A fresh cluster for each: a store of many revisions is another load.
+        // Use a fresh cluster for each load, because accumulated revisions would affect the result.
         let cluster = RealCluster::start(program, MEMBERS, &[]).await;
         let cluster = cluster.expect("etcd starts on this machine");
         let load = Load::new(*kind, &cluster).await?;
@@ -81,7 +82,7 @@ impl Load {
         })
     }
 
-    /// How much is done in a second.
+    /// Returns the throughput per second.
     async fn run(&self, in_flight: u32) -> Result<f64, Status> {
         if self.kind != LoadKind::Put {
             self.fill().await?;
@@ -114,7 +115,7 @@ impl Load {
         Ok(())
     }
 
-    /// One client: asks, waits, asks again.
+    /// One closed-loop client.
     async fn repeat(self, number: usize) {
         let connection = self.connections[number % CONNECTIONS].clone();
         let counts = self.kind != LoadKind::Watch;

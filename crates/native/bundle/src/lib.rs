@@ -36,7 +36,7 @@ use crate::wasm_opt::WasmOpt;
 /// Kinds of files that `web/` may hold beside its Rust code.
 const WEB_KINDS: [&str; 7] = ["js", "css", "svg", "png", "tsv", "woff2", "webmanifest"];
 
-/// Puts the page into `dir`, replacing what was there; gives the size of each part.
+/// Builds the page into `dir`, replacing its contents, and returns the size of each part.
 ///
 /// # Errors
 /// The first step that fails.

@@ -1,5 +1,5 @@
-//! The console as a terminal: type-ahead, unfinished lines, end of input, the editor. What programs
-//! and the shell print was checked with bash 5.2 on a pseudo-terminal.
+//! The console as a terminal: type-ahead, incomplete commands, end of input, the editor. The
+//! expected output was checked with bash 5.2 on a pseudo-terminal.
 
 use actor::{Actor, Console as _, HostInput, HostOutput};
 use host::{Host, HostOptions};

@@ -187,7 +187,7 @@ pub(super) fn etcd(typed: Typed<'_>, words: &[Option<String>], state: &State<'_>
         }
         return offers;
     }
-    // Go reads one dash like two; what is offered has two.
+    // Go accepts one dash or two. Candidates always have two.
     for (name, is_switch) in flag_names(state.profile) {
         let end = if is_switch { End::Space } else { End::Open };
         let value = if is_switch { format!("--{name}") } else { format!("--{name}=") };

@@ -1,16 +1,16 @@
-//! Checkers of what clients saw: whether a store kept its promises G1 to G3.
+//! Checkers of client histories: linearizability, durability and the watch guarantees.
 //!
 //! Mirrors the checks of etcd's robustness suite (`tests/robustness/{model,validate}`) and the
-//! search of Wing, Gong and Lowe that it runs on. Each checker proves itself on histories that
-//! others judged before it judges ours.
+//! search of Wing, Gong and Lowe that it uses. The checkers are tested against third-party
+//! histories with known verdicts.
 //!
-//! - [`linearizable`]: any order that explains a history of concurrent operations, by search.
-//! - [`model`]: what a correct etcd answers; also as models for that search.
-//! - [`watch`]: the nine guarantees of watches against the order of persisted requests.
-//! - [`serializable`]: reads of old revisions against the same order.
-//! - [`kv`]: the checker for long runs. The applied log gives the order, so nothing is searched.
+//! - [`linearizable`]: searches for an order that explains a history of concurrent operations.
+//! - [`model`]: the responses of a correct etcd, also as models for that search.
+//! - [`watch`]: checks the nine watch guarantees against the order of persisted requests.
+//! - [`serializable`]: checks reads of old revisions against the same order.
+//! - [`kv`]: the checker for long runs. The applied log gives the order, so no search is needed.
 //!
-//! Left out: API v2, auth, and what depends on time (when a lease expires).
+//! Not covered: API v2, auth, and time-dependent behaviour such as lease expiry.
 
 pub mod kv;
 pub mod linearizable;

@@ -1,35 +1,35 @@
-//! Whether some order explains a history of concurrent operations: the search of Wing and Gong
-//! with Lowe's memory, as the Porcupine checker describes it.
+//! A linearizability checker: Wing and Gong's search with Lowe's memoisation, as described by the
+//! Porcupine checker.
 //!
-//! Operations and their returns stand in one list by time. The search takes an operation whose call
-//! comes before the first return left, asks the model whether its answer fits, takes it out of the
-//! list and starts again from the front; at a return whose operation is still there it goes back.
-//! A pair (operations taken, state) that was seen once is never entered again. Operations that
-//! never returned have a call only: the search may take them or leave them.
+//! Calls and returns are kept in one list, ordered by time. The search picks an operation whose
+//! call precedes the first remaining return, checks its output against the model, removes it from
+//! the list and restarts from the front. On reaching the return of an operation that is still in
+//! the list, it backtracks. A pair (operations taken, state) is never visited twice. An operation
+//! that never returned has only a call, so the search may take it or leave it.
 //!
-//! Work is counted in steps of the model, not in time, so a verdict is the same on every machine.
+//! Work is counted in model steps, not in time, so a verdict is the same on every machine.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What operations do to a state.
+/// A sequential specification of the operations.
 pub trait Model {
-    /// What the operations work on.
+    /// The state that operations act on.
     type State: Clone + Ord;
-    /// What was asked.
+    /// An operation's request.
     type Input;
-    /// What was answered.
+    /// An operation's response.
     type Output;
     /// Operations with different keys do not affect each other; `()` where all do.
     type Key: Ord;
 
-    /// Where every history begins.
+    /// The initial state.
     fn initial(&self) -> Self::State;
 
     /// The part of the state that an operation works on.
     fn key(&self, input: &Self::Input) -> Self::Key;
 
-    /// All states that `input` can lead to when it answers `output`; none when it cannot answer so.
-    /// Without an output nobody saw the answer.
+    /// All states that `input` can lead to when it returns `output`, or none if that output is
+    /// impossible. `output` is `None` if no response was observed.
     fn step(
         &self,
         state: &Self::State,
@@ -41,26 +41,26 @@ pub trait Model {
 /// One operation of a history.
 #[derive(Clone, Debug)]
 pub struct Operation<I, O> {
-    /// What was asked.
+    /// The request.
     pub input: I,
-    /// When; any unit, only the order counts. A call and a return at one time overlap.
+    /// The time of the call, in any unit. A call and a return at the same time overlap.
     pub call: u64,
-    /// What was answered and when; `None` when no answer came: it may have happened or not.
+    /// The response and its time. With `None`, the operation may or may not have taken effect.
     pub done: Option<(O, u64)>,
 }
 
-/// What the search found.
+/// The result of the search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verdict {
     /// Some order explains the history.
     Linearizable,
     /// No order does.
     Violated {
-        /// Number, in the history, of an operation that no order could place: the one whose return
-        /// stopped the attempt that came furthest.
+        /// The index of an operation that no order could place: the one whose return stopped the
+        /// deepest attempt.
         stuck: u64,
     },
-    /// The bound on work came first.
+    /// The step limit was reached first.
     Unknown,
 }
 
@@ -76,7 +76,8 @@ pub fn check<M: Model>(
     }
     let mut searches: Vec<Search<'_, M>> =
         parts.values().map(|numbers| Search::new(model, history, numbers)).collect();
-    // In turns of growing length: one part is enough for a violation, and it need not be the first.
+    // Search the partitions round-robin with growing budgets, since any one of them may hold a
+    // violation.
     let mut turn = TURN_STEPS;
     let mut steps_left = steps_max;
     while !searches.is_empty() {
@@ -118,7 +119,7 @@ pub fn successors<M: Model>(
     found
 }
 
-/// A place in the list of calls and returns.
+/// A node in the list of calls and returns.
 struct Entry {
     /// Place of the operation in its part of the history.
     operation: u32,
@@ -127,7 +128,7 @@ struct Entry {
     previous: u32,
 }
 
-/// One operation taken: what to restore when the search goes back.
+/// An operation that was taken, with the states to restore on backtracking.
 struct Taken<S> {
     entry: u32,
     states_before: Vec<S>,
@@ -152,9 +153,9 @@ struct Search<'a, M: Model> {
     seen: BTreeMap<Vec<u64>, BTreeSet<Vec<M::State>>>,
     /// Operations with a return that are not taken.
     left: u32,
-    /// The most operations that were taken at a return, and whose return it was.
+    /// The greatest depth at which a return blocked the search, and that return's operation.
     furthest: (usize, u32),
-    /// Where in the list the search stands.
+    /// The search's current position in the list.
     place: u32,
 }
 
@@ -232,7 +233,8 @@ impl<'a, M: Model> Search<'a, M> {
         Verdict::Linearizable
     }
 
-    /// Takes the operation called at `place`, if its answer fits and leads to something new.
+    /// Takes the operation called at `place`, if its output is valid and leads to an unvisited
+    /// pair.
     fn take(&mut self, place: u32) -> bool {
         let operation = self.entries[place as usize].operation;
         let what = &self.history[self.numbers[operation as usize] as usize];
@@ -262,7 +264,8 @@ impl<'a, M: Model> Search<'a, M> {
         true
     }
 
-    /// Undoes the last take and says where to go on; `None` when there is none.
+    /// Undoes the last take and returns the position to continue from, or `None` if nothing was
+    /// taken.
     fn put_back(&mut self) -> Option<u32> {
         let Taken { entry, states_before } = self.taken.pop()?;
         let operation = self.entries[entry as usize].operation;
@@ -302,7 +305,7 @@ mod tests {
 
     impl Model for Register {
         type State = u32;
-        /// What to write; a read without.
+        /// The value to write, or `None` for a read.
         type Input = Option<u32>;
         type Output = u32;
         type Key = ();
@@ -348,7 +351,7 @@ mod tests {
     }
 
     #[test]
-    fn what_never_returned_may_have_happened_at_any_later_time_or_never() {
+    fn an_unanswered_operation_may_take_effect_later_or_never() {
         let lost = (Some(7), 0, None);
         let old = (None, 10, Some((0, 11)));
         let new = (None, 20, Some((7, 21)));
@@ -365,7 +368,7 @@ mod tests {
         let new = (None, 4, Some((1, 5)));
         assert_eq!(verdict(true, &[write, old]), Verdict::Linearizable);
         assert_eq!(verdict(true, &[write, new]), Verdict::Linearizable);
-        // Lost is lost.
+        // A lost write cannot reappear.
         assert_eq!(verdict(true, &[write, old, new]), Verdict::Violated { stuck: 2 });
     }
 

@@ -1,7 +1,7 @@
-//! The past of a store: what every key was at every revision still kept, and what changed when.
+//! A store's history: each key's value at every retained revision, and the events.
 //!
-//! [`Past`] answers reads of old revisions; [`Replay`] is a state, its past and its events, made by
-//! applying the persisted requests in their order.
+//! [`Past`] answers reads of old revisions. [`Replay`] holds a state, its past and its events,
+//! built by applying the persisted requests in order.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -10,7 +10,7 @@ use bytes::Bytes;
 use crate::model::{Event, Old, State, Stored, View, bounds, range_in};
 use crate::request::{RangeAnswer, RangeRequest, Request, Response};
 
-/// What one key was from a revision on; `None`: it was not there.
+/// A key's value from a revision on. `None` means that it was deleted.
 type Lived = (i64, Option<Stored>);
 
 /// The keys at every revision from [`Past::oldest`] on.
@@ -43,12 +43,12 @@ impl Past {
         self.oldest
     }
 
-    /// Takes in what one request changed.
+    /// Records the events of one request.
     pub fn record(&mut self, revision: i64, events: &[Event]) {
         self.newest = revision;
         for event in events {
             let lives = self.keys.entry(event.key.clone()).or_default();
-            // The last change of a revision is what its readers see (R7).
+            // Readers of a revision see its last change to a key.
             if lives.back().is_some_and(|(at, _)| *at == revision) {
                 lives.pop_back();
             }
@@ -57,7 +57,7 @@ impl Past {
         }
     }
 
-    /// Makes `revision` the oldest that can be read; costs what the forgotten changes did.
+    /// Makes `revision` the oldest readable one. The cost is proportional to the changes dropped.
     pub fn forget_before(&mut self, revision: i64) {
         self.oldest = self.oldest.max(revision.min(self.newest));
         while let Some((at, _)) = self.changes.front()
@@ -120,7 +120,7 @@ impl View for At<'_> {
 pub struct Replay {
     state: State,
     past: Past,
-    /// What each revision changed, in order.
+    /// The events of each revision, in order.
     events: BTreeMap<i64, Vec<Event>>,
     first_events: i64,
 }
@@ -132,14 +132,14 @@ impl Default for Replay {
 }
 
 impl Replay {
-    /// Begins with a state; what was before is not known.
+    /// Starts from a state whose history is unknown.
     pub fn from_state(state: State) -> Self {
         let past = Past::from_state(&state);
         let first_events = state.revision() + 1;
         Replay { state, past, events: BTreeMap::new(), first_events }
     }
 
-    /// All of an order.
+    /// Replays a sequence of requests.
     pub fn of<'a>(requests: impl IntoIterator<Item = &'a Request>) -> Self {
         let mut replay = Replay::default();
         for request in requests {
@@ -164,7 +164,7 @@ impl Replay {
         &self.state
     }
 
-    /// What was before it.
+    /// The earlier revisions.
     pub fn past(&self) -> &Past {
         &self.past
     }
@@ -174,7 +174,7 @@ impl Replay {
         self.first_events
     }
 
-    /// What changed from one revision to another, both included, as far as it is kept.
+    /// The retained events in an inclusive range of revisions.
     pub fn events(&self, from: i64, to: i64) -> impl Iterator<Item = (i64, &Event)> {
         let range = if from <= to { from..to.saturating_add(1) } else { 0..0 };
         let revisions = self.events.range(range);
@@ -238,7 +238,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_forgotten_takes_no_room() {
+    fn forgotten_revisions_use_no_memory() {
         let mut replay = Replay::default();
         for n in 0..1000 {
             replay.apply(&Request::put(format!("{n}"), "x"));

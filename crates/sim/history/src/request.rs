@@ -1,7 +1,6 @@
-//! What clients ask and what they are told, in plain types: the checkers know no wire format.
+//! Requests and responses as plain types, so that the checkers need no wire format.
 //!
-//! The names are those of etcd's v3 API. Left out: filters of a range by revision, auth, and the
-//! time of a lease.
+//! The names follow etcd's v3 API. Left out: revision filters on ranges, auth, and lease TTLs.
 
 use bytes::Bytes;
 
@@ -42,14 +41,15 @@ pub enum Op {
     Txn(Txn),
 }
 
-/// Reads a range of keys (Q1 to Q10).
+/// Reads a range of keys.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct RangeRequest {
     /// The first key.
     pub key: Bytes,
-    /// Empty: one key; one zero byte: all from `key` on; else the first key that is out.
+    /// Empty selects one key, and a single zero byte all keys from `key` on. Otherwise the
+    /// exclusive end.
     pub range_end: Bytes,
-    /// At most so many pairs; 0 or less: all.
+    /// Maximum number of pairs. 0 or less means all.
     pub limit: i64,
     /// The revision to read at; 0 or less: the current one.
     pub revision: i64,
@@ -71,11 +71,11 @@ pub enum Order {
     Key,
     /// By key, descending.
     KeyDescending,
-    /// By something else: only that the pairs are right is judged, not their order (Q7).
+    /// By another field. The pairs are checked, but not their order.
     Other,
 }
 
-/// Writes a pair (P1 to P4).
+/// Writes a pair.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct PutRequest {
     /// The key.
@@ -97,20 +97,20 @@ pub struct PutRequest {
 pub struct DeleteRequest {
     /// The first key.
     pub key: Bytes,
-    /// As of [`RangeRequest::range_end`].
+    /// See [`RangeRequest::range_end`].
     pub range_end: Bytes,
     /// Asks for the pairs as they were.
     pub prev_kv: bool,
 }
 
-/// A transaction (T1 to T9).
+/// A transaction.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Txn {
     /// All must hold for `then` to run.
     pub compares: Vec<Compare>,
-    /// What runs when they do.
+    /// The operations to run if they do.
     pub then: Vec<Op>,
-    /// What runs when they do not.
+    /// The operations to run if they do not.
     pub otherwise: Vec<Op>,
 }
 
@@ -119,15 +119,15 @@ pub struct Txn {
 pub struct Compare {
     /// The first key.
     pub key: Bytes,
-    /// As of [`RangeRequest::range_end`]; every key of a range must satisfy the condition.
+    /// See [`RangeRequest::range_end`]. Every key in the range must satisfy the condition.
     pub range_end: Bytes,
-    /// How the key's field must stand to the target.
+    /// The required relation between the key's field and the target.
     pub relation: Relation,
-    /// Which field, and what it is compared with.
+    /// The field and the value to compare it with.
     pub target: Target,
 }
 
-/// How a field must stand to what it is compared with.
+/// The operator of a compare.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Relation {
     /// The same.
@@ -155,16 +155,16 @@ pub enum Target {
     Lease(i64),
 }
 
-/// What came back.
+/// A response to a request.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Response {
     /// The header's revision; errors and maintenance answers have none.
     pub revision: Option<i64>,
-    /// The rest.
+    /// The body.
     pub answer: Answer,
 }
 
-/// What a response says.
+/// The body of a response.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Answer {
     /// Of a range.
@@ -176,7 +176,7 @@ pub enum Answer {
     },
     /// Of a delete.
     Delete {
-        /// How many keys went.
+        /// How many keys were deleted.
         deleted: i64,
         /// The pairs as they were, if asked for, in order of keys.
         prev: Vec<KeyValue>,
@@ -197,22 +197,23 @@ pub enum Answer {
     Done,
     /// Refused when it was applied; nothing changed.
     Error(Error),
-    /// Only models say it: any answer will do here, as what it depends on is not kept.
+    /// Returned only by models: any response is accepted, because the data that it depends on is
+    /// not kept.
     Any,
 }
 
-/// What a range found.
+/// The result of a range.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct RangeAnswer {
     /// The pairs.
     pub kvs: Vec<KeyValue>,
     /// How many keys there are, whatever the limit.
     pub count: i64,
-    /// Whether the limit cut some off; `None`: the history does not tell.
+    /// Whether the limit cut off pairs. `None` if the history does not record it.
     pub more: Option<bool>,
 }
 
-/// A pair as a client sees it. A field that is `None` is not told by the history, and not judged.
+/// A pair as a client sees it. A `None` field is not recorded in the history and is not checked.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct KeyValue {
     /// The key.
@@ -240,7 +241,7 @@ pub enum Error {
     LeaseNotFound,
     /// `lease already exists`
     LeaseExists,
-    /// `key not found`: a put that keeps something of a key that is not there.
+    /// `key not found`: a put with `ignore_value` or `ignore_lease` on a missing key.
     KeyNotFound,
 }
 
@@ -249,7 +250,7 @@ impl Op {
     fn writes(&self) -> bool {
         match self {
             Op::Range(_) => false,
-            // A nested transaction makes a write of any (T8).
+            // Any nested transaction counts as a write.
             Op::Put(_) | Op::Delete(_) | Op::Txn(_) => true,
         }
     }
@@ -288,7 +289,7 @@ impl Request {
         Request::Kv(Op::Delete(DeleteRequest { key: key.into(), ..DeleteRequest::default() }))
     }
 
-    /// Whether it takes a place in the raft log. Ranges do not, nor do transactions of ranges (T8).
+    /// Whether it goes through the raft log. Ranges and transactions of only ranges do not.
     pub fn is_logged(&self) -> bool {
         match self {
             Request::Kv(Op::Txn(txn)) => txn.ops().any(Op::writes),
@@ -304,15 +305,15 @@ impl Request {
         matches!(self, Request::Kv(op) if op.writes_only_under(prefix))
     }
 
-    /// The ranges of a request that only reads, and whether it may be served from a stale state:
-    /// a transaction may when all its ranges may (T8).
+    /// The ranges of a read-only request, and whether it is serializable. A transaction is
+    /// serializable if all its ranges are.
     pub fn reads(&self) -> (Vec<&RangeRequest>, bool) {
         let ranges: Vec<&RangeRequest> = match self {
             Request::Kv(Op::Range(range)) => vec![range],
             Request::Kv(Op::Txn(txn)) => txn.ops().filter_map(Op::range).collect(),
             _ => vec![],
         };
-        // A transaction without operations may be served so too, its compares included.
+        // A transaction without operations is serializable too, including its compares.
         let serializable =
             matches!(self, Request::Kv(_)) && ranges.iter().all(|range| range.serializable);
         (ranges, serializable)

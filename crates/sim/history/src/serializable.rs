@@ -1,17 +1,17 @@
-//! Reads that may be stale must still show a real past state (G1): whatever revision a read claims,
-//! its content is compared with the persisted order of requests at that revision.
+//! A serializable read must return a real past state: its contents are compared with the persisted
+//! requests replayed up to the revision that it claims.
 //!
-//! Mirrors `validate/operations.go`. Errors are never wrong here: a member may lag behind, or know
-//! of a compaction, at any time.
+//! Mirrors `validate/operations.go`. Errors are always accepted, since a member may lag behind or
+//! know of a compaction at any time.
 
 use crate::model::{agrees, range_in};
 use crate::past::Replay;
 use crate::request::{Answer, Op, RangeRequest, Request, Response};
 
-/// What is wrong with a read.
+/// A violation by a read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Violation {
-    /// The content of that revision was another.
+    /// The contents differ from those of that revision.
     ResponseNotMatched(String),
     /// A revision was answered that never existed.
     FutureRevisionAnswered {
@@ -20,20 +20,20 @@ pub enum Violation {
     },
 }
 
-/// What was found out about a read.
+/// The result of checking a read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Finding {
-    /// It shows what was there.
+    /// The contents match.
     Right,
     /// The revision it claims is no longer kept, or it does not claim any.
     NotJudged,
-    /// It does not.
+    /// The contents do not match.
     Wrong(Violation),
 }
 
-/// Judges one read by the revision that it asked for or, without one, by its header's.
+/// Checks one read at its requested revision or, without one, at its header's revision.
 ///
-/// `header_revision` is `None` when the history does not tell it; `seen` is any answer.
+/// `header_revision` is `None` if the history does not record it. `seen` may be any answer.
 pub fn validate(
     replay: &Replay,
     range: &RangeRequest,

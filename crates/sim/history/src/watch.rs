@@ -1,10 +1,9 @@
-//! What watch clients observed against the persisted order of requests: the nine guarantees of G3.
+//! Checks watch responses against the persisted order of requests, for the nine watch guarantees.
 //!
-//! Mirrors `validate/watch.go`, but works on one response at a time, so that a watch may live as
-//! long as its client: what is remembered of a watch does not grow. Rules W1 to W13 of
-//! etcd-semantics.md.
+//! Mirrors `validate/watch.go`, but processes one response at a time, so the memory per watch does
+//! not grow however long the watch lives.
 //!
-//! Left out: that events arrive in time, and who may see them.
+//! Not checked: timely delivery and authorization.
 
 use std::collections::BTreeSet;
 
@@ -14,10 +13,10 @@ use crate::model::{Event, is_inside, pair};
 use crate::past::Replay;
 use crate::request::KeyValue;
 
-/// What a watch promises, in the order in which findings are reported.
+/// The guarantees of a watch, in reporting order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Guarantee {
-    /// Only what was asked for arrives.
+    /// Only requested events arrive.
     Filter,
     /// Revisions never fall.
     Ordered,
@@ -25,15 +24,15 @@ pub enum Guarantee {
     Unique,
     /// All events of a revision arrive in one response.
     Atomic,
-    /// A progress notification says that everything up to its revision was sent.
+    /// A progress notification means that all events up to its revision were sent.
     Bookmarkable,
-    /// No gap inside what arrived, and nothing that never happened.
+    /// The events have no gaps, and all of them really happened.
     Reliable,
     /// A watch from a revision begins with the first event from there on.
     Resumable,
     /// The previous pair is the one before the event.
     PrevKv,
-    /// A put says rightly whether it created the key.
+    /// A put event correctly reports whether it created the key.
     IsCreate,
 }
 
@@ -46,12 +45,13 @@ pub struct Violation {
     pub what: String,
 }
 
-/// What a client asked to watch.
+/// A client's watch request.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct WatchRequest {
     /// The first key.
     pub key: Bytes,
-    /// Empty: one key; one zero byte: all from `key` on; else the first key that is out.
+    /// Empty selects one key, and a single zero byte all keys from `key` on. Otherwise the
+    /// exclusive end.
     pub range_end: Bytes,
     /// The first revision wanted; 0: from now on.
     pub revision: i64,
@@ -66,13 +66,13 @@ pub struct WatchRequest {
 /// One response of a watch.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct WatchResponse {
-    /// The header's revision; used of progress notifications only (W7).
+    /// The header's revision, used only for progress notifications.
     pub revision: i64,
-    /// What happened.
+    /// The events.
     pub events: Vec<WatchEvent>,
-    /// Whether it is a progress notification (W12).
+    /// Whether it is a progress notification.
     pub is_progress_notify: bool,
-    /// Whether the next response goes on with the same one (W13).
+    /// Whether it is a fragment that the next response continues.
     pub fragment: bool,
     /// Whether the watch ended with it, for whatever reason.
     pub canceled: bool,
@@ -83,7 +83,7 @@ pub struct WatchResponse {
 pub struct WatchEvent {
     /// The key.
     pub key: Bytes,
-    /// What was put; `None`: deleted.
+    /// The new value, or `None` for a delete.
     pub value: Option<Bytes>,
     /// Its mod revision.
     pub revision: i64,
@@ -98,18 +98,19 @@ pub struct WatchEvent {
 pub struct Expect {
     /// No transaction changed two keys, so no two events may share a revision.
     pub revision_unique: bool,
-    /// A previous pair that was asked for may be missing only when it is compacted (W9).
+    /// A requested previous pair may be missing only if it is compacted.
     pub prev_kv_complete: bool,
 }
 
-/// One watch and what has been learned about it.
+/// The checker's state for one watch.
 #[derive(Clone, Debug)]
 pub struct Watcher {
     request: WatchRequest,
     expect: Expect,
     /// Everything before this revision has arrived or was not asked for; `None`: not known yet.
     from: Option<i64>,
-    /// Whether an event or a notification has arrived: then a gap is no late beginning any more.
+    /// Whether an event or notification has arrived. After that, a gap violates `Reliable`, not
+    /// `Resumable`.
     begun: bool,
     /// The revision of the last event, and the keys that it had.
     last: i64,
@@ -122,8 +123,8 @@ pub struct Watcher {
 }
 
 impl Watcher {
-    /// A watch at its creation. The header's revision of the answer that it was created with is what
-    /// a watch from now on starts after; `None` when the history does not tell it.
+    /// A new watch. One without a start revision starts after `created_revision`, the header
+    /// revision of the create response, which is `None` if the history does not record it.
     pub fn new(request: WatchRequest, created_revision: Option<i64>, expect: Expect) -> Self {
         let from = if request.revision > 0 {
             Some(request.revision)
@@ -148,9 +149,9 @@ impl Watcher {
         if self.closed { None } else { Some(self.from.unwrap_or(self.last.max(1))) }
     }
 
-    /// Judges the next response: what it breaks, at most once for each guarantee, in their order.
+    /// Checks the next response. Returns at most one violation per guarantee, in guarantee order.
     ///
-    /// `replay` must have everything that was applied before the response was sent.
+    /// `replay` must contain everything applied before the response was sent.
     pub fn response(&mut self, replay: &Replay, response: &WatchResponse) -> Vec<Violation> {
         let mut found = Vec::new();
         if self.closed {
@@ -183,7 +184,7 @@ impl Watcher {
         !unwanted && is_inside(key, &self.request.key, &self.request.range_end)
     }
 
-    /// What one event shows by itself and after the one before it.
+    /// Checks one event by itself and against the previous one.
     fn event(
         &mut self,
         replay: &Replay,
@@ -260,7 +261,7 @@ impl Watcher {
     fn complete(&mut self, replay: &Replay, events: &[WatchEvent], found: &mut Vec<Violation>) {
         let Some(first) = events.iter().map(|event| event.revision).min() else { return };
         let last = events.iter().map(|event| event.revision).max().unwrap_or(first);
-        // Where a watch from now on began is known by its first event at the earliest.
+        // If the start revision is unknown, take it from the first event.
         let from = *self.from.get_or_insert(first);
         for (at, happened) in replay.events(from, last) {
             if self.wants(happened) && !events.iter().any(|event| is_same(event, at, happened)) {
@@ -309,7 +310,7 @@ impl Watcher {
             found.push(Violation { guarantee: Guarantee::Reliable, what });
         }
         self.from = Some(from.max(next));
-        // Progress of a watch whose start is still to come says nothing about its beginning.
+        // Progress before the start revision does not mean that the watch has begun.
         self.begun |= next > self.request.revision;
     }
 }

@@ -1,5 +1,5 @@
-//! The checker for long runs: correct histories pass, every planted corruption is found, and what
-//! the search calls impossible it does not let pass.
+//! The checker for long runs accepts correct histories, detects every injected corruption, and
+//! rejects every history that the search rejects.
 
 #![allow(clippy::ptr_arg)] // all kinds of spoiling have one type, also those that keep the length
 
@@ -57,7 +57,8 @@ fn acknowledged(fed: &[Fed]) -> Vec<Acknowledged> {
     found
 }
 
-/// An answered linearizable read of the newest revision, and what had been acknowledged before it.
+/// An answered linearizable read of the newest revision, with the revision acknowledged before it
+/// began.
 struct Read {
     returned: usize,
     range: RangeRequest,
@@ -109,7 +110,7 @@ fn stale_read(chance: &mut Chance, fed: &mut Vec<Fed>, store: &Naive) -> Option<
     Some(())
 }
 
-/// A read says the right revision and shows what an older one was.
+/// A read returns the right revision with the contents of an older one.
 fn stale_content(chance: &mut Chance, fed: &mut Vec<Fed>, store: &Naive) -> Option<()> {
     let reads = reads(fed);
     let read = chance.pick(&reads)?;
@@ -121,7 +122,7 @@ fn stale_content(chance: &mut Chance, fed: &mut Vec<Fed>, store: &Naive) -> Opti
     Some(())
 }
 
-/// A read shows what was applied only after it had returned.
+/// A read returns a revision that was applied only after it had returned.
 fn read_of_the_future(chance: &mut Chance, fed: &mut Vec<Fed>, store: &Naive) -> Option<()> {
     let reads = reads(fed);
     let read = chance.pick(&reads)?;
@@ -242,7 +243,7 @@ fn wrong_branch(chance: &mut Chance, fed: &mut Vec<Fed>, _: &Naive) -> Option<()
     Some(())
 }
 
-/// A write that the client was told would never happen did.
+/// A write that was reported as rejected takes effect.
 fn refused_and_applied(chance: &mut Chance, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
     let all = acknowledged(fed);
     let place = chance.pick(&all)?.returned;
@@ -251,7 +252,7 @@ fn refused_and_applied(chance: &mut Chance, fed: &mut Vec<Fed>, _: &Naive) -> Op
     Some(())
 }
 
-/// Nobody asked for it.
+/// An entry that no client requested.
 fn phantom_write(chance: &mut Chance, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
     let put = PutRequest { key: "k1".into(), value: "phantom".into(), ..Default::default() };
     let place = chance.below(fed.len() as u64 + 1) as usize;
@@ -312,7 +313,7 @@ proptest! {
 }
 
 #[test]
-fn every_planted_corruption_is_found() {
+fn every_injected_corruption_is_found() {
     let mut planted: BTreeMap<&str, u32> = BTreeMap::new();
     for seed in 0..300 {
         for (name, spoil) in SPOILS {
@@ -330,7 +331,7 @@ fn every_planted_corruption_is_found() {
     assert!(planted.values().all(|count| *count >= 50), "{planted:?}");
 }
 
-/// The same history as the search wants it.
+/// The history in the search's format.
 fn operations(fed: &[Fed]) -> Vec<Operation<Request, Response>> {
     let mut found: BTreeMap<OpId, Operation<Request, Response>> = BTreeMap::new();
     for (time, fed) in (0u64..).zip(fed) {
@@ -353,7 +354,7 @@ fn operations(fed: &[Fed]) -> Vec<Operation<Request, Response>> {
 }
 
 #[test]
-fn what_the_search_calls_impossible_does_not_pass() {
+fn histories_that_the_search_rejects_are_rejected() {
     let (mut impossible, mut possible, mut flagged) = (0, 0, 0);
     for seed in 0..1500 {
         let mut chance = Chance(seed ^ 0xface);

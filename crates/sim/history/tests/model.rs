@@ -6,7 +6,8 @@ use history::request::{Request, Response};
 
 use crate::support::{cases, json, table};
 
-/// Runs a table through one model; every operation must be accepted or rejected as the table says.
+/// Runs a table through one model. Every operation must be accepted or rejected as the table
+/// specifies.
 fn run<M>(name: &str, model: &M, label: &str) -> Option<(usize, usize)>
 where
     M: Model<State = State, Input = Request, Output = Response>,

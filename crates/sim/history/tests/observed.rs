@@ -17,7 +17,7 @@ fn replay(case: &Value) -> Replay {
     Replay::of(&requests)
 }
 
-/// The range end of a prefix, and `\0` for the empty key (Q2, W1).
+/// A case's key and range end. The empty prefix gives `\0` for both.
 fn keys(case: &Value) -> (Bytes, Bytes) {
     let key = bytes(&case["key"]);
     if case["with_prefix"] != true {

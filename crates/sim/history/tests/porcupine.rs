@@ -1,4 +1,4 @@
-//! The histories that the Porcupine checker was proven with: ours must come to the same verdicts.
+//! Porcupine's test histories. This checker must reach the same verdicts.
 
 use std::collections::BTreeMap;
 

@@ -1,5 +1,5 @@
-//! A step under way, of a drill or a lesson: what it saved as it began, what commands did since, and
-//! how it stands. The console's instance holds the judge; nothing here is an input of any actor.
+//! The current step of a drill or lesson: its saved values, the command results since it began, and
+//! its evaluation. The judge runs in the console's instance. Nothing here is an input of any actor.
 
 use std::collections::BTreeMap;
 
@@ -14,10 +14,10 @@ use crate::{InProcess, Lab};
 pub(crate) struct StepState {
     step: Step,
     look: Look,
-    /// What its goals ask of other machines than the first.
+    /// Terms that its goals evaluate on machines other than the first.
     elsewhere: Vec<Elsewhere>,
     began_us: Micros,
-    /// None until the first judgement.
+    /// `None` until the first evaluation.
     saved: Option<Vec<(String, Value)>>,
     /// Lines that have not ended.
     lines: BTreeMap<u64, String>,
@@ -28,7 +28,7 @@ pub(crate) struct StepState {
 
 impl StepState {
     pub(crate) fn entered(&mut self, exec: u64, line: &str) {
-        // Both numbers stand for the whole command: either may be the one that ends.
+        // Both exec numbers map to the whole command, since either may report its end.
         let before = self.unfinished.take().and_then(|exec| Some((exec, self.lines.get(&exec)?)));
         let (first, whole) = match before {
             Some((first, before)) => (first, format!("{before}\n{line}")),
@@ -61,13 +61,13 @@ impl StepState {
     }
 }
 
-/// As much of a text as fits.
+/// Truncates a text at a character boundary.
 fn beginning(text: &str, bytes_max: usize) -> &str {
     &text[..text.floor_char_boundary(bytes_max)]
 }
 
 impl Lab {
-    /// A step begins now. The error says what in it cannot be read.
+    /// Starts a step. The error describes the part that cannot be parsed.
     pub fn begin_step(&mut self, step: Step) -> Result<(), String> {
         let (look, elsewhere) =
             match self.client().ask(Ask::Judge { step: step.clone(), situation: None }) {
@@ -88,12 +88,12 @@ impl Lab {
         Ok(())
     }
 
-    /// What must be looked at for a judgement; none without a step.
+    /// The cluster data needed to evaluate the step, or `None` without a step.
     pub fn step_look(&self) -> Option<&Look> {
         self.step.as_ref().map(|step| &step.look)
     }
 
-    /// How the step stands. The first judgement saves what the step wants saved.
+    /// Evaluates the step's goals. The first evaluation also stores its saved values.
     pub fn judge_step(&mut self, looked: Option<Looked>) -> Result<Judged, String> {
         let Some(state) = &self.step else { return Err("no step has begun".into()) };
         let mut situation = Situation {
@@ -115,7 +115,7 @@ impl Lab {
         self.ask_judge(&step, situation)
     }
 
-    /// Each machine has a judge of its own, who looks there.
+    /// Evaluates each term with the judge on its machine.
     fn found_elsewhere(&self, state: &StepState) -> Vec<Elsewhere> {
         let value = |wanted: &Elsewhere| {
             let saves = vec![(String::new(), wanted.term.clone())];
@@ -144,7 +144,7 @@ impl Lab {
 }
 
 impl InProcess {
-    /// How the step stands now.
+    /// Evaluates the current step's goals.
     pub fn judge(&mut self) -> Result<Judged, String> {
         let looked = self.lab().step_look().cloned().and_then(|look| self.look(&look));
         self.lab_mut().judge_step(looked)

@@ -1,4 +1,4 @@
-//! How far one step of time goes. Whoever steps runs event by event and asks here after each.
+//! When a single step (`lab step`) ends. The caller runs event by event and checks here after each.
 
 use cluster::{Facts, Window, World};
 use frame::StepWhat;
@@ -9,8 +9,8 @@ use crate::Micros;
 /// Virtual time after which a step gives up.
 pub const STEP_US_MAX: Micros = 60_000_000;
 
-/// What is compared before and after a window: what members said of themselves last, and nothing of
-/// those that do not run. So the end of a leader is no change of its role.
+/// The state compared before and after a window: each live member's latest raft state. Ended
+/// members are left out, so a leader's exit does not count as a role change.
 pub fn facts(world: &World) -> Vec<Option<Facts>> {
     let facts = |actor| world.process(actor).is_alive().then(|| world.facts(actor));
     (0..world.member_count() as u16).map(facts).collect()

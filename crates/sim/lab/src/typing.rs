@@ -1,30 +1,30 @@
-//! Lines entered at the console as a person enters them: each when the one before it has ended, waits
-//! for more, or reads what is typed. Lessons are proven this way.
+//! Enters console lines as a user would: each once the previous one has ended, needs a
+//! continuation, or reads input. Lessons are tested this way.
 //!
-//! `lab hold`, `lab run` and `lab step` stop the time as they do in the page. There somebody plays on
-//! before typing; here the next line does.
+//! `lab hold`, `lab run` and `lab step` pause time as they do in the page. There the user resumes
+//! before typing, whereas here the next line resumes.
 
 use frame::{Action, CTRL_C, CTRL_D, KEY_US, StepWhat};
 
 use crate::stepping::{self, STEP_US_MAX};
 use crate::{InProcess, LabEvent, Micros};
 
-/// A line that runs longer than this in virtual time is given up.
+/// Timeout for one line, in virtual time.
 const LINE_US_MAX: Micros = 300_000_000;
-/// What a program in the background still does once the last line has ended.
+/// Time for background programs to run after the last line.
 const LINGER_US: Micros = 100_000;
 
-/// Where the time shall stand still.
+/// A requested pause.
 #[derive(Clone, Copy)]
 struct Stop {
-    /// Without one, at that moment.
+    /// The step to complete. With `None`, pause at `until_us`.
     step: Option<StepWhat>,
-    /// At the latest.
+    /// The latest time to pause.
     until_us: Micros,
 }
 
 impl Stop {
-    /// What an action about time changes.
+    /// The pending pause after an action on time.
     fn asked(action: &Action, now: Micros, before: Option<Stop>) -> Option<Stop> {
         let at = |until_us: Micros| {
             Some(Stop { step: None, until_us: until_us.max(now).next_multiple_of(1000) })
@@ -40,11 +40,11 @@ impl Stop {
 }
 
 impl InProcess {
-    /// Enters lines; `^C` and `^D` are those keys. After each, `look` is called. Gives back the status
-    /// of the last one that ended.
+    /// Enters lines, with `^C` and `^D` as those keys, and calls `look` after each. Returns the
+    /// status of the last line that ended.
     ///
     /// # Errors
-    /// The line that does not end, or an error of `look`.
+    /// If a line does not end, or `look` fails.
     pub fn enter(
         &mut self,
         lines: &[String],
@@ -65,13 +65,13 @@ impl InProcess {
         Ok(code)
     }
 
-    /// The last line that was entered has stopped the time.
+    /// Whether the last line paused time.
     pub fn is_held(&self) -> bool {
         self.held
     }
 
-    /// Enters a line and runs until the next can be entered or, before a key, for so long. Gives back
-    /// its status once it has ended.
+    /// Enters a line and runs until the next can be entered, or for `until_us` before a key press.
+    /// Returns its status if it has ended.
     fn enter_one(&mut self, line: &str, until_us: Option<Micros>) -> Result<Option<i32>, String> {
         self.held = false;
         let is_read = self.lab().prompt("client").1.is_reading;
@@ -81,7 +81,7 @@ impl InProcess {
             line => Some(self.lab_mut().exec("client", line)?),
         };
         let limit = self.lab().now() + until_us.unwrap_or(LINE_US_MAX);
-        // What a program reads must have reached it before it can wait for more.
+        // A program must consume this input before it can wait for more.
         let mut is_taken = !is_read;
         let mut code = None;
         let mut stop = None;
@@ -117,7 +117,7 @@ impl InProcess {
         }
     }
 
-    /// Goes one window towards a stop; true once the time stands still there.
+    /// Runs one window towards a pause. Returns true once paused.
     fn goes_to(&mut self, stop: Stop) -> bool {
         let before = stepping::facts(self.lab().world());
         let width_us = if stop.step.is_some() { 1 } else { Micros::MAX };

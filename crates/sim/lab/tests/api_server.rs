@@ -1,5 +1,5 @@
-//! `kube-apiserver` as kubeadm sets it up: TLS to its clients and to etcd, encryption at rest, and what its log says
-//! when etcd cannot be reached.
+//! `kube-apiserver` as kubeadm sets it up: TLS to its clients and to etcd, encryption at rest, and
+//! its log when etcd is unreachable.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +19,7 @@ struct Files(BTreeMap<String, Bytes>);
 type Owner = (Certificate, PrivateKey);
 
 impl Files {
-    /// `who` is a common name, and an organization behind a slash.
+    /// `who` is a common name, optionally followed by `/` and an organization.
     fn add(&mut self, name: &str, who: &str, usage: Usage, issuer: Option<&Owner>) -> Owner {
         let key = PrivateKey::from_seed(name.as_bytes());
         let signer = issuer.map_or(Issuer::Own(&key), |(by, key)| Issuer::Authority(by, key));
@@ -78,7 +78,7 @@ fn files() -> BTreeMap<String, Bytes> {
 struct Session(InProcess);
 
 impl Session {
-    /// With an etcd at port 42379 that takes nobody without a certificate.
+    /// A session with an etcd on port 42379 that requires client certificates.
     fn new() -> Session {
         let options =
             SessionOptions { members: 1, profile: "3.7".into(), ..SessionOptions::default() };
@@ -105,14 +105,14 @@ impl Session {
         self.0.exec(line, until).unwrap_or_else(|| panic!("it does not end: {line}"))
     }
 
-    /// The output of a line that must go well.
+    /// The output of a line that must succeed.
     fn ok(&mut self, line: &str) -> String {
         let (status, output) = self.run(line);
         assert_eq!(status, 0, "{line}: {output}");
         output
     }
 
-    /// Starts the server, and comes back when it is ready.
+    /// Starts the server and waits until it is ready.
     fn serve(&mut self, more: &str) {
         self.ok(&format!("{SERVER} {more} > api.log 2>&1 & API=$!"));
         let ready = format!(
@@ -131,7 +131,7 @@ const ETCDCTL: &str = "etcdctl --endpoints=https://127.0.0.1:42379 --cacert=etcd
     --cert=client.crt --key=client.key";
 
 #[test]
-fn clients_and_server_know_each_other_by_certificates() {
+fn clients_and_server_authenticate_with_certificates() {
     let mut lab = Session::new();
     lab.serve("");
     assert!(lab.ok(&format!("{KUBECTL} get ns default")).contains("default   Active"));
@@ -163,9 +163,9 @@ fn clients_and_server_know_each_other_by_certificates() {
     assert_eq!(text, "Client sent an HTTP request to an HTTPS server.\n");
 }
 
-/// No process knows the sessions of the one before it.
+/// A restarted server does not know the previous process's sessions.
 #[test]
-fn clients_connect_again_when_a_server_was_started_anew() {
+fn clients_reconnect_after_a_server_restart() {
     let mut lab = Session::new();
     lab.serve("");
     lab.ok("kube-controller-manager --leader-elect=false --kubeconfig=admin.conf > manager.log 2>&1 & disown");
@@ -184,7 +184,7 @@ fn clients_connect_again_when_a_server_was_started_anew() {
 }
 
 #[test]
-fn the_log_says_why_etcd_cannot_be_reached() {
+fn the_log_reports_why_etcd_is_unreachable() {
     let mut lab = Session::new();
     let fatal = "] Error creating leases: error creating storage factory: ";
     for (from, to, warning, end) in [
@@ -238,7 +238,7 @@ fn secrets_are_encrypted_and_old_ones_when_they_are_written_again() {
     assert!(lab.ok(&raw("old")).starts_with("k8s:enc:aescbc:v1:key1:"));
     let value = lab.ok(&format!("{KUBECTL} get secret old -o jsonpath='{{.data.a}}' | base64 -d"));
     assert_eq!(value, "s3cr3t");
-    // Without its key nobody can read it.
+    // It cannot be read without its key.
     lab.ok("kill $API; wait $API; sed -i s/key1/key2/ enc.yaml");
     lab.serve("--encryption-provider-config=enc.yaml");
     let (status, output) = lab.run(&format!("{KUBECTL} get secret old"));
@@ -253,7 +253,7 @@ fn a_server_without_etcd_is_not_ready() {
     let all = lab.ok(&format!("{KUBECTL} get --raw='/readyz?verbose'"));
     assert!(all.starts_with("[+]ping ok\n[+]log ok\n[+]etcd ok\n"), "{all}");
     assert!(all.ends_with("[+]shutdown ok\nreadyz check passed\n"), "{all}");
-    // A look at etcd is good for a second.
+    // The result of the etcd health check is cached for a second.
     lab.ok("lab kill t1; sleep 1");
     let (_, output) = lab.run(&format!("{KUBECTL} get --raw=/readyz"));
     assert!(output.contains("[-]etcd failed: reason withheld"), "{output}");
@@ -264,7 +264,7 @@ fn a_server_without_etcd_is_not_ready() {
 }
 
 #[test]
-fn roles_decide_where_the_server_is_told_so() {
+fn rbac_is_enforced_when_enabled() {
     let mut lab = Session::new();
     lab.serve("--authorization-mode=Node,RBAC");
     let kubectl =
@@ -275,10 +275,10 @@ fn roles_decide_where_the_server_is_told_so() {
     assert_eq!((status, output.as_str()), (1, why));
     assert_eq!(lab.run(&format!("{KUBECTL} auth can-i list pods --as=alice")), (1, "no\n".into()));
     lab.ok(&format!("{KUBECTL} create rolebinding see --clusterrole=view --user=alice"));
-    // A controller does what its own role says.
+    // A controller acts with the permissions of its role.
     lab.ok("sed 's/admin.crt/manager.crt/; s/admin.key/manager.key/' admin.conf > manager.conf");
     lab.ok("kube-controller-manager --kubeconfig=manager.conf > manager.log 2>&1 & disown");
-    // `view` is made of other roles, whose rules a controller writes down in it.
+    // `view` is an aggregated role, whose rules a controller fills in.
     lab.ok(&format!("until {} get pods 2> /dev/null; do sleep 0.1; done", kubectl("alice")));
     let there = format!("{KUBECTL} get rs -o name 2> /dev/null | grep -q web");
     lab.ok(&format!("{KUBECTL} create deployment web --image=nginx"));
@@ -286,9 +286,9 @@ fn roles_decide_where_the_server_is_told_so() {
     lab.ok(&format!("until {KUBECTL} get pods -o name | grep -q web; do sleep 0.1; done"));
 }
 
-/// As the scene `api-server` begins.
+/// The setup of the scene `api-server`.
 #[test]
-fn without_certificates_everybody_may_do_everything() {
+fn without_certificates_every_request_is_allowed() {
     let mut lab = Session::new();
     lab.ok("kube-apiserver --etcd-servers=http://127.0.0.1:2379 > api.log 2>&1 & disown");
     lab.ok("kubectl config set-cluster own --server=https://127.0.0.1:6443 --insecure-skip-tls-verify=true");

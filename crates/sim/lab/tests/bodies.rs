@@ -1,4 +1,5 @@
-//! Bodies of one's own, sent by `kubectl --raw` to the paths that store no object of the body's kind.
+//! Custom request bodies, sent with `kubectl --raw` to subresources that do not store an object of
+//! the body's kind.
 
 use crate::kubeadm::Session;
 
@@ -32,7 +33,7 @@ fn a_body_that_does_not_fit_its_type_is_refused_and_changes_nothing() {
     );
     let replicas = "kubectl get deployment web -o jsonpath={.spec.replicas}";
     assert_eq!(session.ok(replicas), "2");
-    // Go leaves a zero out.
+    // Go omits a zero value.
     session.ok(&format!(r#"echo '{{"spec":{{}}}}' | kubectl {scale} -f -"#));
     assert_eq!(session.ok(replicas), "0");
 }

@@ -1,5 +1,5 @@
-//! The page's cheat sheet (`web/cheats.tsv`) tells the truth: each of its commands for v2 and v3 is
-//! run in a lab, column by column from top to bottom, and must succeed.
+//! Checks the page's cheat sheet (`web/cheats.tsv`): every v2 and v3 command is run in a lab,
+//! column by column from top to bottom, and must succeed.
 
 use lab::{InProcess, Lab, Micros, SessionOptions};
 
@@ -7,10 +7,10 @@ const SHEET: &str = include_str!("../../../../web/cheats.tsv");
 const SECOND: Micros = 1_000_000;
 /// A command may take this much virtual time.
 const COMMAND_US_MAX: Micros = 120 * SECOND;
-/// What waits for something is left waiting for so long, and then gets Ctrl-C.
+/// A blocking command runs this long and then gets Ctrl-C.
 const WAIT_US: Micros = 2 * SECOND;
 
-/// Commands that go on until somebody ends them: running on is their success.
+/// Commands that run until interrupted. They pass if they keep running.
 const WAITING: [&str; 11] = [
     "etcdctl watch /name",
     "etcdctl watch --recursive --forever /",
@@ -48,7 +48,7 @@ fn commands(column: usize) -> Vec<&'static str> {
     cells.filter(|cell| !cell.starts_with('-')).collect()
 }
 
-/// What went wrong with a command, if anything.
+/// Runs a command and describes its failure, if any.
 fn failure(session: &mut InProcess, command: &str) -> Option<String> {
     if WAITING.contains(&command) {
         let until = session.lab().now() + WAIT_US;
@@ -56,7 +56,7 @@ fn failure(session: &mut InProcess, command: &str) -> Option<String> {
         session.lab_mut().interrupt("client").expect("a host");
         let until = session.lab().now() + SECOND;
         session.run_until(until);
-        // A watch may have found what it waited for at once.
+        // A watch may get its event and exit at once.
         return ended
             .filter(|(code, _)| *code != 0)
             .map(|(code, text)| format!("exit {code}: {text}"));
@@ -103,7 +103,7 @@ fn every_command_of_v3_succeeds() {
 }
 
 #[test]
-fn what_is_skipped_or_waits_is_in_the_sheet() {
+fn skipped_and_blocking_commands_are_in_the_sheet() {
     let all: Vec<&str> = [commands(0), commands(1)].concat();
     let named = SKIPPED.iter().map(|(command, _)| command).chain(&WAITING);
     for command in named {

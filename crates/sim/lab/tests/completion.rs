@@ -1,4 +1,4 @@
-//! What a Tab offers, in a session with keys, leases, users and files.
+//! Tab completion in a session with keys, leases, users and files.
 
 use frame::Completion;
 use lab::{InProcess, Lab, SessionOptions};
@@ -29,7 +29,7 @@ fn session() -> InProcess {
     session
 }
 
-/// The candidates' texts for a line whose cursor is where `^` stands, or else at its end.
+/// Completes a line at the position of `^`, or else at its end.
 fn complete(session: &InProcess, line: &str) -> Completion {
     let cursor = line.find('^').unwrap_or(line.len());
     session.complete(&line.replace('^', ""), cursor as u32)
@@ -136,7 +136,7 @@ fn each_place_has_its_candidates() {
 }
 
 #[test]
-fn numbers_of_members_and_leases_come_from_the_cluster() {
+fn member_and_lease_ids_come_from_the_cluster() {
     let mut session = session();
     let list = run(&mut session, "etcdctl member list");
     let mut ids: Vec<String> =
@@ -156,7 +156,7 @@ fn numbers_of_members_and_leases_come_from_the_cluster() {
 }
 
 #[test]
-fn flags_say_a_few_words_and_lists_have_a_limit() {
+fn flags_have_descriptions_and_lists_have_a_limit() {
     let mut session = session();
     let flags = complete(&session, "etcdctl get --");
     assert!(
@@ -191,9 +191,9 @@ fn each_release_has_its_own_commands() {
 }
 
 #[test]
-fn the_old_tree_is_completed_too() {
+fn v2_commands_are_completed_too() {
     let mut session = session();
-    // Members serve it where etcd was told so; here it is empty, and the answer is no candidate.
+    // The v2 API is not enabled here, so there are no candidates.
     assert_eq!(texts(&session, "ETCDCTL_API=2 etcdctl get /"), Vec::<String>::new());
     run(&mut session, "export ETCDCTL_API=2");
     assert_eq!(texts(&session, "etcdctl cluster-h"), ["cluster-health "]);

@@ -1,4 +1,4 @@
-//! Three control planes that kubeadm has made: the scene `kubeadm-ha`, and what it goes through.
+//! Failures and recovery of a kubeadm cluster with three control planes, in the scene `kubeadm-ha`.
 
 use crate::kubeadm::Session;
 
@@ -16,7 +16,7 @@ pub(crate) fn begin() -> Session {
     Session::of(SCENE, &MACHINES)
 }
 
-/// Names of etcd's members that have started and have a vote, in their order.
+/// Sorted names of the started, voting etcd members.
 fn voters(session: &mut Session, machine: &str) -> Vec<String> {
     let list = session.ok(&format!("ssh {machine} '{ETCDCTL} member list'"));
     let voters =
@@ -28,7 +28,7 @@ fn voters(session: &mut Session, machine: &str) -> Vec<String> {
 }
 
 #[test]
-fn one_control_plane_of_three_can_go() {
+fn the_cluster_survives_losing_one_of_three_control_planes() {
     let mut session = begin();
     let all = ["controlplane", "controlplane02", "controlplane03"];
     assert_eq!(voters(&mut session, "controlplane"), all);
@@ -38,7 +38,7 @@ fn one_control_plane_of_three_can_go() {
         "ssh controlplane03 grep initial-cluster /etc/kubernetes/manifests/etcd.yaml",
         "--initial-cluster-state=existing",
     );
-    // Those that join talk to the API server beside them, workers to whichever answers.
+    // A joined control plane uses its local API server, and workers use any that answers.
     session.says(
         "ssh controlplane02 grep server: /etc/kubernetes/kubelet.conf",
         "https://172.30.2.2:6443",
@@ -81,7 +81,7 @@ scp -q etcd/ca.crt etcd/ca.key controlplane03:/etc/kubernetes/pki/etcd/",
     assert_eq!(voters(&mut session, "controlplane03").len(), 3);
     session.ok("kubectl wait --for=condition=Ready node/controlplane03 --timeout=60s");
 
-    // The others are kept in the cluster for two hours.
+    // The uploaded certificates are kept in the cluster for two hours.
     session.ok("kubectl get secret -n kube-system kubeadm-certs");
     session.ok("for it in controlplane controlplane02 controlplane03 node01; do lab clock $it +3h; done; sleep 20");
     session.says("kubectl get secret -n kube-system kubeadm-certs", "\"kubeadm-certs\" not found");
@@ -94,7 +94,7 @@ fn a_snapshot_is_restored_on_all_three() {
     let mut session = begin();
     session.ok("kubectl create namespace shop; kubectl create deployment web --image=nginx -n shop; sleep 5");
     session.ok(&format!("{ETCDCTL} snapshot save yesterday.db && kubectl delete namespace shop"));
-    // First nobody writes any more, anywhere.
+    // First stop the control plane on every node.
     session.ok("for node in controlplane controlplane02 controlplane03; do
 ssh $node 'mkdir off && mv /etc/kubernetes/manifests/*.yaml off/'
 [ $node = controlplane ] || scp -q yesterday.db $node:

@@ -1,10 +1,10 @@
-//! What controllers do by themselves over time, in the cluster that kubeadm has made.
+//! The behaviour of controllers over time in a kubeadm cluster.
 
 use frame::kubernetes::WriteView;
 
 use crate::kubeadm::{ETCDCTL, Session};
 
-/// What its controller manager complains of.
+/// Prints the controller manager's errors.
 const COMPLAINTS: &str = "crictl logs $(crictl ps --name kube-controller-manager -q) 2>&1 | \
                           grep 'Unhandled Error' | grep -v 'service account kube-system/coredns'";
 
@@ -23,7 +23,7 @@ fn newest(session: &Session) -> i64 {
 }
 
 #[test]
-fn pods_leave_a_node_when_they_do_not_bear_its_taints_any_more() {
+fn pods_are_evicted_when_they_no_longer_tolerate_a_taint() {
     let mut session = Session::new();
     session.ok("kubectl create deployment web --image=nginx --replicas=4");
     session.ok("kubectl rollout status deployment web --timeout=60s");
@@ -39,24 +39,24 @@ fn pods_leave_a_node_when_they_do_not_bear_its_taints_any_more() {
     assert_eq!(on(&mut session, "node02"), ["Running"; 4]);
     let told = "kubectl get events | grep -c 'TaintManagerEviction.*Marking for deletion Pod default/web-'";
     assert_eq!(session.ok(told), "2\n");
-    // Then there is nothing left to do.
+    // After that there is nothing left to reconcile.
     let before = newest(&session);
     session.ok("sleep 60");
     let later = written(&session, before);
     assert!(later.is_empty(), "{later:?}");
 
-    // A node that says nothing for 50 seconds has 300 more until its pods have to go.
+    // A node is unreachable after 50 s of silence, and its pods are evicted 300 s later.
     session.ok("kubectl taint node node01 x-; ssh node02 systemctl stop kubelet; sleep 330");
     assert_eq!(on(&mut session, "node02"), ["Running"; 4]);
     session.ok("sleep 60; kubectl wait --for=condition=Available deployment/web --timeout=60s");
     assert_eq!(on(&mut session, "node01"), ["Running"; 4]);
-    // Nobody there can say that they have ended.
+    // No kubelet is running there to confirm their termination.
     assert_eq!(on(&mut session, "node02"), ["Terminating"; 4]);
     assert_eq!(session.run(COMPLAINTS).1, "");
 }
 
 #[test]
-fn what_a_controller_may_not_do_is_logged_and_tried_ever_less_often() {
+fn a_forbidden_request_is_logged_and_retried_with_backoff() {
     let mut session = Session::new();
     let account = "system:controller:replicaset-controller";
     session.ok(&format!("kubectl delete clusterrolebinding {account}"));
@@ -79,7 +79,7 @@ fn what_a_controller_may_not_do_is_logged_and_tried_ever_less_often() {
 }
 
 #[test]
-fn endpoints_have_the_ports_that_names_stand_for_and_go_with_their_service() {
+fn endpoints_resolve_named_ports_and_are_deleted_with_the_service() {
     let mut session = Session::new();
     session.ok("cat > web.yaml <<END
 apiVersion: v1
@@ -106,7 +106,7 @@ kubectl wait --for=condition=Ready pod/web pod/old --timeout=60s; sleep 3");
     assert_eq!(session.ok(&slices).trim(), "8000\n8080");
     session.ok("kubectl delete pod old; sleep 3");
     assert_eq!(session.ok(&slices).trim(), "8080");
-    // A slice without anything shows that nobody takes requests.
+    // An empty slice shows that the service has no endpoints.
     session.ok("kubectl delete pod web; sleep 3");
     assert_eq!(session.ok(&format!("{own} -o name")).lines().count(), 1);
     assert_eq!(session.ok(&slices).trim(), "");
@@ -114,18 +114,18 @@ kubectl wait --for=condition=Ready pod/web pod/old --timeout=60s; sleep 3");
     session.ok("kubectl delete service web; sleep 3");
     session.says("kubectl get endpoints web", "endpoints \"web\" not found");
     session.says(own, "No resources found");
-    // The API server's own are nobody else's business.
+    // The controller leaves the API server's own endpoints alone.
     session.ok("kubectl get endpoints kubernetes");
 }
 
 #[test]
-fn pods_of_a_node_that_is_gone_are_taken_away() {
+fn pods_of_a_deleted_node_are_garbage_collected() {
     let mut session = Session::new();
     session.ok("kubectl create deployment web --image=nginx --replicas=4");
     session.ok("kubectl rollout status deployment web --timeout=60s");
     session.ok("ssh node02 systemctl stop kubelet; kubectl delete node node02; sleep 30");
     let there = "kubectl get pods -A -o wide | grep -c node02";
-    // It may come back soon.
+    // The node may come back soon, so its pods are kept.
     assert_ne!(session.ok(there), "0\n");
     session.ok("sleep 60");
     assert_eq!(session.run(there), (1, "0\n".into()));
@@ -138,7 +138,7 @@ fn pods_of_a_node_that_is_gone_are_taken_away() {
 }
 
 #[test]
-fn a_rollout_that_does_not_move_fails_at_its_deadline() {
+fn a_stalled_rollout_fails_at_its_progress_deadline() {
     let mut session = Session::new();
     session
         .ok("kubectl create deployment web --image=nginx; kubectl rollout status deployment web");
@@ -165,12 +165,12 @@ fn a_rollout_that_does_not_move_fails_at_its_deadline() {
         session.ok(&format!("kubectl get deployment web {progressing}")),
         "ProgressDeadlineExceeded"
     );
-    // Whoever mends it has not to wait for anything.
+    // A fix takes effect without delay.
     session.ok("kubectl set image deployment web nginx=nginx; sleep 3; kubectl rollout status deployment web");
 }
 
 #[test]
-fn nodes_have_parts_of_the_pods_network() {
+fn each_node_gets_a_pod_cidr() {
     let mut session = Session::new();
     let parts = "-o jsonpath='{range .items[*]}{.metadata.name} {.spec.podCIDR} {.spec.podCIDRs}{\"\\n\"}{end}'";
     assert_eq!(
@@ -195,7 +195,7 @@ fn each_controller_has_its_account_before_it_begins() {
         let account = made(&format!("serviceaccounts/kube-system/{account}"));
         assert!(lease < account && account < first_work, "{lease} {account} {first_work}");
     }
-    // One that is deleted is made again, by the program itself.
+    // The controller manager itself recreates a deleted account.
     let before = newest(&session);
     session.ok("kubectl delete serviceaccount node-controller -n kube-system; sleep 3");
     let again = written(&session, before);
@@ -206,7 +206,7 @@ fn each_controller_has_its_account_before_it_begins() {
 }
 
 #[test]
-fn roles_that_are_made_of_others_have_their_rules() {
+fn aggregated_cluster_roles_get_their_rules() {
     let mut session = Session::new();
     let rules = "kubectl get clusterrole view -o jsonpath='{.rules[*].resources}'";
     session.says(rules, "configmaps");
@@ -217,7 +217,7 @@ fn roles_that_are_made_of_others_have_their_rules() {
 }
 
 #[test]
-fn a_pod_waits_until_a_node_has_room_for_what_it_requests() {
+fn a_pod_is_pending_until_a_node_fits_its_requests() {
     let mut session = Session::new();
     assert!(!session.ok("kubectl get events -A").contains("Insufficient"));
     assert!(!session.ok("kubectl get events -A | grep kube-proxy").contains("FailedScheduling"));
@@ -231,14 +231,14 @@ fn a_pod_waits_until_a_node_has_room_for_what_it_requests() {
     let with =
         |phase: &str| format!("kubectl get pods --field-selector status.phase={phase} -o name");
     let waiting = session.ok(&with("Pending"));
-    // Nobody makes another one in place of the one that goes.
+    // Orphan the pods so that the deleted one is not replaced.
     session.ok("kubectl delete deployment,replicaset --all --cascade=orphan");
     session.ok(&format!("kubectl delete $({} | head -1); sleep 10", with("Running")));
     session.says(&with("Running"), &waiting);
 }
 
 #[test]
-fn a_daemon_stays_on_a_node_that_takes_no_new_pods() {
+fn a_daemon_set_pod_stays_on_a_node_tainted_no_schedule() {
     let mut session = Session::new();
     session.ok("kubectl create deployment logs --image=nginx --dry-run=client -o yaml | \
                 sed -e s/Deployment/DaemonSet/ -e /replicas/d -e /strategy/d | kubectl create -f -; sleep 10");

@@ -1,11 +1,11 @@
-//! Every command line of two sets of course notes on etcd and Kubernetes, but for those of `kubectl`
-//! (of which the `etcdctl` part is here), with the truthful result in each release. The answers of
-//! 3.4.23 were compared with the real binary, those of 3.5.1 come from measurements of it.
+//! Runs every command line from two sets of course notes on etcd and Kubernetes, and checks its
+//! result in each release. Of the `kubectl` lines, only the `etcdctl` part is covered. The results
+//! for 3.4.23 were compared with the real binary, and those for 3.5.1 come from measurements of it.
 
 use lab::{CaseOutcome, run_case};
 use proto::Profile;
 
-/// A transcript and the releases that answer so. A release that the lab does not know is left out.
+/// Transcripts and the releases that they apply to. Releases unknown to the lab are skipped.
 const CASES: &[(&str, &str, &[&str])] = &[
     ("listing", include_str!("course_notes/listing.trycmd"), &["3.4", "3.5"]),
     ("old_commands", include_str!("course_notes/old_commands.trycmd"), &["3.4", "3.5"]),
@@ -22,13 +22,13 @@ const CASES: &[(&str, &str, &[&str])] = &[
     ("mistakes", include_str!("course_notes/mistakes.trycmd"), &["3.6"]),
     ("upgrade", include_str!("course_notes/upgrade.trycmd"), &["3.4"]),
     ("secure", include_str!("course_notes/secure.trycmd"), &["3.4"]),
-    // Section 1.1 of the formats reference: the default was 2 up to 3.3, and 3.6 has no 2.
+    // API version 2 was the default up to 3.3, and 3.6 no longer has it.
     ("old_default", include_str!("course_notes/old_default.trycmd"), &["3.3"]),
     ("old_gone", include_str!("course_notes/old_gone.trycmd"), &["3.6"]),
 ];
 
 #[test]
-fn the_lines_of_the_notes_answer_truthfully() {
+fn the_course_notes_commands_give_the_recorded_results() {
     let mut wrong = Vec::new();
     let mut ran = 0;
     for (name, text, profiles) in CASES {

@@ -1,4 +1,4 @@
-//! Machines of a Kubernetes cluster that the network leaves alone for a while: the scene `kubeadm-ha`.
+//! Temporary network partitions of Kubernetes nodes, in the scene `kubeadm-ha`.
 
 use crate::control_planes;
 use crate::kubeadm::Session;
@@ -8,7 +8,7 @@ const SECOND_US: u64 = 1_000_000;
 const KUBECTL: &str =
     "kubectl --kubeconfig /etc/kubernetes/admin.conf --server https://172.30.2.2:6443";
 
-/// Everybody works, and after some time nobody writes any more but those who say that they live.
+/// Asserts that the cluster is healthy and that eventually only leases are written.
 fn comes_to_rest(session: &mut Session) {
     session.ok("kubectl wait --for=condition=Ready nodes --all --timeout=60s");
     session.ok("kubectl wait --for=condition=Available deployments --all -A --timeout=60s");
@@ -23,7 +23,7 @@ fn comes_to_rest(session: &mut Session) {
 }
 
 #[test]
-fn a_worker_looks_for_another_api_server_when_its_own_is_silent() {
+fn a_worker_fails_over_when_its_api_server_is_unreachable() {
     let mut session = control_planes::begin();
     session.ok("lab cut 'controlplane|controlplane02,controlplane03,node01'");
     let cut_us = session.now();
@@ -33,7 +33,7 @@ fn a_worker_looks_for_another_api_server_when_its_own_is_silent() {
     );
     let (status, output) = session.run_on("controlplane02", &line);
     assert_eq!(status, 0, "{output}");
-    // Half a minute of silence, a quarter for a ping, and a third of the time to connect for the first of three
+    // 30 s of silence, 15 s for a ping, and a third of the connect timeout for the first of three
     // addresses.
     let took_s = (session.now() - cut_us) / SECOND_US;
     assert!((45..=75).contains(&took_s), "{took_s} s");
@@ -49,7 +49,7 @@ fn a_worker_looks_for_another_api_server_when_its_own_is_silent() {
 }
 
 #[test]
-fn what_a_short_cut_has_held_up_arrives_afterwards() {
+fn traffic_held_by_a_short_partition_arrives_afterwards() {
     let mut session = control_planes::begin();
     session.ok("sleep 15; lab cut 'node01|controlplane,controlplane02,controlplane03'");
     session.ok("kubectl create deployment web --image=nginx; sleep 8; lab heal");
@@ -59,7 +59,7 @@ fn what_a_short_cut_has_held_up_arrives_afterwards() {
 }
 
 #[test]
-fn pods_of_a_silent_node_leave_it_after_five_minutes() {
+fn pods_of_an_unreachable_node_are_evicted_after_five_minutes() {
     let mut session = control_planes::begin();
     session.ok("kubectl create deployment web --image=nginx");
     session.ok("kubectl wait --for=condition=Available deployment/web --timeout=60s");

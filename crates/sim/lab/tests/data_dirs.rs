@@ -1,5 +1,5 @@
-//! Data directories from the console: what is written into one by hand stays there, and a member
-//! starts over it as etcd would, or says with etcd's words why not.
+//! Data directories changed from the console. The changes persist, and a member starts on them as
+//! etcd would or fails with etcd's error.
 
 use lab::{InProcess, Lab, SessionOptions};
 
@@ -22,7 +22,7 @@ fn prints(session: &mut InProcess, line: &str, wanted: &str) {
 }
 
 #[test]
-fn what_a_redirection_writes_into_a_data_directory_stays_there() {
+fn a_redirection_into_a_data_directory_persists() {
     let mut session = session();
     prints(&mut session, "lab kill m2; cd $LAB/m2.data", "");
     for (line, file) in [
@@ -33,20 +33,20 @@ fn what_a_redirection_writes_into_a_data_directory_stays_there() {
         ("{ seq 1 2; echo 3; echo 4; } > note", "1\n2\n3\n4\n"),
     ] {
         prints(&mut session, line, "");
-        // Each fetches it from the member's disk again.
+        // Each read goes to the member's disk again.
         prints(&mut session, "cat note", file);
         prints(&mut session, "cat $LAB/m2.data/note", file);
     }
 }
 
 #[test]
-fn a_running_members_database_has_what_was_written_last() {
+fn a_running_members_database_has_the_latest_write() {
     let mut session = session();
     let copy =
         "cp $LAB/m1.data/member/snap/db copy; etcdctl snapshot status copy -w json | jq .revision";
     prints(&mut session, &format!("etcdctl put a 1; {copy}"), "OK\n2\n");
     prints(&mut session, &format!("etcdctl put b 1; {copy}"), "OK\n3\n");
-    // Whoever is not asked has nothing to do with it.
+    // Without a read of its directory, the member recovers normally.
     prints(&mut session, "lab kill m1; lab start m1; lab wait m1; etcdctl get b", "b\n1\n");
 }
 
@@ -54,7 +54,7 @@ fn a_running_members_database_has_what_was_written_last() {
 fn rot_under_a_running_member_shows_at_its_next_start() {
     let mut session = session();
     prints(&mut session, "etcdctl put a 1", "OK\n");
-    // One in the middle of the database, which comes first.
+    // A bit in the middle of the database, which is the first file.
     prints(&mut session, "lab disk m2 rot 100000", "");
     prints(&mut session, "etcdctl --endpoints=:22379 get a", "a\n1\n");
     prints(&mut session, "lab kill m2; lab start m2; sleep 1", "");
@@ -75,7 +75,7 @@ fn there_is_nothing_to_rot_in_an_empty_data_directory() {
 }
 
 #[test]
-fn a_log_of_junk_ends_a_start_with_etcds_text_and_a_new_directory_is_refused() {
+fn a_corrupt_or_missing_wal_fails_the_start_with_etcds_error() {
     let mut session = session();
     prints(&mut session, "etcdctl put a 1; lab kill m2; cd $LAB/m2.data/member/wal", "OK\n");
     prints(&mut session, "cp *.wal /tmp/good; echo x > $(ls); lab start m2; sleep 1", "");
@@ -85,10 +85,10 @@ fn a_log_of_junk_ends_a_start_with_etcds_text_and_a_new_directory_is_refused() {
     };
     let nobody = (frame::Status::Crashed, "cannot use none as id".to_string());
     assert_eq!(crashed(&mut session), nobody);
-    // As often as one likes.
+    // Every further start fails in the same way.
     prints(&mut session, "lab start m2; sleep 1", "");
     assert_eq!(crashed(&mut session), nobody);
-    // A voter that forgot its votes is not let in again, whatever else lies there.
+    // A voter that lost its WAL, and so its votes, is refused whatever other files remain.
     prints(&mut session, "rm *.wal", "");
     let (code, said) = run(&mut session, "lab start m2");
     assert!(code == 1 && said.ends_with(" has already been bootstrapped\n"), "{said}");
@@ -99,7 +99,7 @@ fn a_log_of_junk_ends_a_start_with_etcds_text_and_a_new_directory_is_refused() {
 
 /// Members of the same name or with the same keys may be another cluster's.
 #[test]
-fn a_restored_snapshot_is_a_cluster_of_its_own_for_the_checkers() {
+fn the_checkers_treat_a_restored_snapshot_as_a_new_cluster() {
     let mut session = session();
     prints(&mut session, "for i in $(seq 9); do etcdctl put k$i v$i; done | uniq", "OK\n");
     run(&mut session, "etcdctl snapshot save a.db");

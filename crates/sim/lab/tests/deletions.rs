@@ -1,6 +1,7 @@
-//! Deletions with options of one's own, sent by `kubectl delete --raw`; among them the way of Kubernetes 1.37 to be rid
-//! of a broken value without etcdctl. The answers are those of a real 1.34.3 with `AllowUnsafeMalformedObjectDeletion`,
-//! but for the unsafe deletion of what is whole or missing, which follows the source of 1.37.
+//! Deletions with custom options, sent with `kubectl delete --raw`, including Kubernetes 1.37's way
+//! to remove a corrupt value without etcdctl. The responses are those of a real 1.34.3 with
+//! `AllowUnsafeMalformedObjectDeletion`. The unsafe deletion of an intact or missing object follows
+//! the source of 1.37 instead.
 
 use crate::kubeadm::{ETCDCTL, Session};
 
@@ -13,7 +14,7 @@ fn delete(options: &str, rest: &str) -> String {
 }
 
 #[test]
-fn only_what_cannot_be_read_is_deleted_unsafely_and_only_by_those_who_may() {
+fn unsafe_deletion_needs_a_corrupt_object_and_permission() {
     let mut session = Session::new();
     session.ok("kubectl create configmap good");
     session.ok("kubectl create role r --verb=delete --resource=configmaps");
@@ -42,7 +43,7 @@ fn only_what_cannot_be_read_is_deleted_unsafely_and_only_by_those_who_may() {
 }
 
 #[test]
-fn options_are_checked_and_count_in_the_query_too() {
+fn options_are_validated_and_also_read_from_the_query() {
     let mut session = Session::new();
     let create =
         format!(r#"echo '{{"metadata":{{"name":"a"}}}}' | kubectl create --raw {MAPS} -f -"#);

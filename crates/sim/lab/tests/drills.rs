@@ -1,5 +1,6 @@
-//! Every drill, with three seeds, in every profile: the start fails, the solution passes, each wrong
-//! way fails for its own reason. And the check itself finds planted faults.
+//! Checks every drill with three seeds in every profile: it fails at the start, passes with its
+//! solution, and fails with each wrong solution for the expected reason. The check itself must
+//! detect broken drills.
 
 use lab::{DrillCase, check_drill};
 
@@ -40,7 +41,7 @@ fn every_drill_holds_in_3_6() {
 
 /// One of each kind of bad drill, made of a good one.
 #[test]
-fn planted_faults_are_found() {
+fn broken_drills_are_detected() {
     let good = || DrillCase::all(5).find(|case| case.drill.id == "put-value").expect("it is there");
     let check = |case: DrillCase| check_drill(&case, "3.4").expect_err("it is bad");
     assert_eq!(check_drill(&good(), "3.4"), Ok(()));

@@ -1,4 +1,4 @@
-//! Files of another cluster: who runs on them is a stranger to its peers, and nothing else is lost.
+//! A member that runs on another cluster's files is refused by its peers, and no data is lost.
 
 use lab::{InProcess, Lab, SessionOptions};
 
@@ -10,7 +10,7 @@ fn exec(session: &mut InProcess, line: &str) -> (i32, String) {
 }
 
 #[test]
-fn a_member_on_another_clusters_directory_is_refused_by_its_peers_and_harms_nobody() {
+fn a_member_with_another_clusters_data_is_refused_by_its_peers() {
     let mut session = InProcess::new(Lab::new(SessionOptions::default()).expect("good options"));
     session.run_to_first_leader(UNTIL_US).expect("somebody leads");
     session.run_until(session.lab().now() + 1_000_000);
@@ -27,7 +27,7 @@ fn a_member_on_another_clusters_directory_is_refused_by_its_peers_and_harms_nobo
     ] {
         assert_eq!(exec(&mut session, line).0, 0, "{line}");
     }
-    // It has no leader, and what it has is what was restored.
+    // It has no leader and holds only the restored data.
     let (code, output) =
         exec(&mut session, "etcdctl --endpoints :22379 get a --command-timeout 1s");
     assert_eq!(code, 1, "{output}");

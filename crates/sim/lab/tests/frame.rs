@@ -1,4 +1,4 @@
-//! What a frame says of clusters and their members, of real sessions.
+//! The clusters and members in the frames of real sessions.
 
 use frame::{Frame, MemberView, SessionOptions};
 use lab::{InProcess, Lab};
@@ -24,7 +24,7 @@ fn named<'a>(frame: &'a Frame, name: &str) -> &'a MemberView {
 }
 
 #[test]
-fn a_restored_member_is_in_a_cluster_of_its_own() {
+fn a_restored_member_is_in_a_separate_cluster() {
     let mut run = session();
     exec(&mut run, "etcdctl put foo bar; etcdctl snapshot save s.db");
     exec(
@@ -51,9 +51,9 @@ fn a_restored_member_is_in_a_cluster_of_its_own() {
 }
 
 #[test]
-fn who_is_added_is_a_peer_before_it_starts() {
+fn an_added_member_is_a_peer_before_it_starts() {
     let mut run = session();
-    // A leader wants to have seen its members for five seconds first (M4).
+    // A membership change requires the members to have been connected for five seconds.
     exec(&mut run, "sleep 6");
     exec(&mut run, "etcdctl member add m4 --learner --peer-urls=http://127.0.0.1:42380");
     exec(&mut run, "sleep 1");

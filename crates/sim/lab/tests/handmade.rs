@@ -1,5 +1,5 @@
-//! Certificates that are made on the lab's machines are certificates: the real openssl takes them, and the lab
-//! takes those that real tools make.
+//! Certificates created on the lab's machines are valid: real openssl accepts them, and the lab
+//! accepts those from real tools.
 
 use std::process::{Command, Stdio};
 
@@ -18,7 +18,7 @@ openssl ecparam -name prime256v1 -genkey -noout -out m3-key.pem
 openssl req -x509 -new -key m3-key.pem -subj /CN=m3 -addext subjectAltName=DNS:m3 -out m3.pem
 "#;
 
-/// Runs lines on a fresh machine and gives what the last one printed.
+/// Runs lines on a fresh machine and returns the last one's output.
 pub(crate) fn run(lines: &[&str]) -> String {
     let options = SessionOptions { members: 1, ..SessionOptions::default() };
     let mut session = InProcess::new(Lab::new(options).expect("options"));
@@ -93,7 +93,7 @@ fn the_real_openssl_takes_what_the_lab_makes_and_reads_the_same_in_it() {
     std::fs::remove_dir_all(&dir).expect("it was there");
 }
 
-/// The first line that differs says more than two long texts.
+/// Compares line by line, as the first difference is easier to read than two long texts.
 fn pretty(found: &str, expected: &str) {
     for (found, expected) in found.lines().zip(expected.lines()) {
         assert_eq!(found, expected);

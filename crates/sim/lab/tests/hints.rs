@@ -1,5 +1,5 @@
-//! What the teacher says after a line, each time with a good twin of the line that leaves the teacher
-//! silent. The lines run in a lab session, against real answers.
+//! The tips shown after a mistaken line, each paired with a correct line that must produce none.
+//! The lines run in a lab session, against real responses.
 
 mod cases;
 
@@ -12,12 +12,12 @@ const UNTIL_US: u64 = 120_000_000;
 struct Case {
     profile: &'static str,
     members: u32,
-    /// The members serve the old API.
+    /// The members serve the v2 API.
     v2: bool,
     /// Lines that must succeed before.
     setup: &'static [&'static str],
     bad: &'static str,
-    /// A part of what the teacher says.
+    /// A substring of the expected tip.
     hint: &'static str,
     good: &'static str,
 }
@@ -58,7 +58,7 @@ fn run(session: &mut InProcess, line: &str) -> Ran {
     }
 }
 
-/// Runs a case; the text says what was wrong with it.
+/// Runs a case. The error describes the mismatch.
 fn check(case: &Case) -> Result<(), String> {
     let mut session = session(case.profile, case.members, case.v2);
     for line in case.setup {
@@ -67,7 +67,7 @@ fn check(case: &Case) -> Result<(), String> {
             return Err(format!("setup {line}: {} {}", ran.code, ran.output));
         }
     }
-    // The good line first: the bad one may be what it is because of it.
+    // Run the good line first, as the bad one may depend on its effect.
     let good = run(&mut session, case.good);
     let bad = run(&mut session, case.bad);
     let told = bad.hints.len() == 1 && bad.hints[0].contains(case.hint);
@@ -95,7 +95,7 @@ fn check_all(cases: &[Case]) {
 }
 
 #[test]
-fn slips_at_the_prompt() {
+fn mistakes_at_the_prompt() {
     check_all(cases::PROMPT);
 }
 
@@ -120,7 +120,7 @@ fn refusals_of_a_member() {
 }
 
 #[test]
-fn refusals_of_the_old_api() {
+fn errors_of_the_v2_api() {
     check_all(cases::OLD_API);
 }
 
@@ -137,9 +137,9 @@ fn a_full_database() {
     assert!(run(&mut session, "etcdctl get k1 --keys-only").hints.is_empty());
 }
 
-/// Failures that say enough themselves, and successes that look odd.
+/// Self-explanatory failures and odd-looking successes get no tip.
 #[test]
-fn silence_elsewhere() {
+fn other_lines_get_no_tip() {
     let mut session = session("3.4", 3, false);
     for line in [
         "etcdctl put k v",

@@ -1,5 +1,5 @@
-//! What a joining `etcd` says when its peers do not answer, or answer something else, as real ones of each release
-//! said it.
+//! The log of a joining `etcd` whose peers do not answer or answer unexpectedly, compared with each
+//! real release.
 
 use lab::{CaseOutcome, run_case};
 
@@ -14,7 +14,7 @@ fn check(cases: &[(&str, &str)]) {
 }
 
 #[test]
-fn who_joins_a_running_cluster_asks_its_peers_first() {
+fn a_joining_member_queries_its_peers_first() {
     check(&[
         (include_str!("joining/3_4.trycmd"), "3.4"),
         (include_str!("joining/3_5.trycmd"), "3.5"),
@@ -23,7 +23,7 @@ fn who_joins_a_running_cluster_asks_its_peers_first() {
 }
 
 #[test]
-fn nobody_joins_a_cluster_of_a_later_version() {
+fn a_member_cannot_join_a_cluster_of_a_later_version() {
     check(&[
         (include_str!("joining/versions.trycmd"), "3.7"),
         (include_str!("joining/downgrade.trycmd"), "3.7"),
@@ -31,7 +31,7 @@ fn nobody_joins_a_cluster_of_a_later_version() {
 }
 
 #[test]
-fn a_member_that_is_away_keeps_nobody_from_joining() {
+fn an_unreachable_member_does_not_block_a_join() {
     check(&[
         (include_str!("joining/away_3_4.trycmd"), "3.4"),
         (include_str!("joining/away_3_5.trycmd"), "3.5"),

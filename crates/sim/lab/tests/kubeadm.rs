@@ -1,4 +1,4 @@
-//! A control plane that kubeadm has made, as people find it, break it, mend it and restore it: the scene `kubeadm`.
+//! Inspecting, breaking, repairing and restoring a kubeadm control plane, in the scene `kubeadm`.
 
 use frame::MachineOptions;
 use frame::kubernetes::{KubeAsk, KubeTold, WriteView};
@@ -27,7 +27,7 @@ impl Session {
         Session::begin(scene, machines, false)
     }
 
-    /// The usual one with somebody at the keyboard.
+    /// The default scene with an interactive terminal.
     pub(crate) fn at_terminal() -> Session {
         Session::begin(SCENE, &MACHINES, true)
     }
@@ -73,7 +73,7 @@ impl Session {
         self.0.lab().now()
     }
 
-    /// Enters lines one after the other, each of which may be for the program that runs, and gives what was shown.
+    /// Enters lines in order, possibly as input to a running program, and returns the output.
     pub(crate) fn enter(&mut self, lines: &[&str]) -> String {
         self.0.take_events();
         for line in lines {
@@ -88,7 +88,7 @@ impl Session {
         shown.collect()
     }
 
-    /// What the API servers have written, one after the other.
+    /// The writes of each API server in turn.
     pub(crate) fn writes(&self) -> Vec<WriteView> {
         let told = self.0.lab().ask_kubernetes(&frame::encode(&KubeAsk::Server));
         let of_server = |told: &Vec<u8>| match frame::decode(told) {
@@ -98,14 +98,14 @@ impl Session {
         told.iter().flat_map(of_server).collect()
     }
 
-    /// The output of a line that must go well.
+    /// The output of a line that must succeed.
     pub(crate) fn ok(&mut self, line: &str) -> String {
         let (status, output) = self.run(line);
         assert_eq!(status, 0, "{line}: {output}");
         output
     }
 
-    /// What a line says, however it ends.
+    /// Asserts that a line's output contains `text`, whatever its exit status.
     pub(crate) fn says(&mut self, line: &str, text: &str) {
         let (_, output) = self.run(line);
         assert!(output.contains(text), "{line}: {text} is missing in\n{output}");
@@ -127,7 +127,7 @@ fn etcd_is_a_pod_that_kubectl_reaches_with_certificates() {
     for key in ["/registry/minions/node01", "/registry/pods/kube-system/etcd-controlplane"] {
         assert!(keys.contains(&format!("{key}\n")), "{keys}");
     }
-    // Today's image has no shell, and the server takes nobody without a certificate.
+    // The current image has no shell, and the server requires a client certificate.
     session.says(
         "kubectl exec etcd-controlplane -n kube-system -- sh -c ls",
         "exec: \"sh\": executable file not found in $PATH",
@@ -144,13 +144,13 @@ fn etcd_is_a_pod_that_kubectl_reaches_with_certificates() {
         "\"Successfully registered node\" node=\"node01\"",
     );
     session.says("kubectl get csr", "Approved,Issued");
-    // What the server has of a static pod can go; the kubelet shows it again.
+    // The kubelet recreates a deleted mirror pod.
     session.ok("kubectl delete pod etcd-controlplane -n kube-system; sleep 5");
     session.ok("kubectl wait --for=condition=Ready pod/etcd-controlplane -n kube-system");
 }
 
 #[test]
-fn a_shell_in_a_container_answers_whoever_types() {
+fn a_shell_in_a_container_is_interactive() {
     let mut session = Session::at_terminal();
     session.ok("kubectl run box --image=busybox --command -- sleep 1d");
     session.ok("kubectl wait --for=condition=Ready pod/box");
@@ -160,7 +160,7 @@ fn a_shell_in_a_container_answers_whoever_types() {
 }
 
 #[test]
-fn what_a_container_writes_is_followed_to_its_end() {
+fn container_output_is_followed_to_its_end() {
     let mut session = Session::new();
     session.ok("kubectl run count --image=busybox --restart=Never --command -- \
                 sh -c 'sleep 4; for i in 1 2 3; do echo line $i; sleep 1; done'; sleep 2");
@@ -174,7 +174,7 @@ fn what_a_container_writes_is_followed_to_its_end() {
 }
 
 #[test]
-fn what_others_find_the_api_server_by_comes_back() {
+fn the_api_server_recreates_its_service_and_lease() {
     let mut session = Session::new();
     let own = "kubectl get lease -n kube-system -l apiserver.kubernetes.io/identity -o name";
     let lease = session.ok(own);
@@ -186,7 +186,7 @@ fn what_others_find_the_api_server_by_comes_back() {
 }
 
 #[test]
-fn what_is_too_large_for_a_map_or_a_secret_is_refused() {
+fn an_oversized_config_map_or_secret_is_refused() {
     let mut session = Session::new();
     session.ok("head -c 1048577 /dev/zero | tr '\\0' a > large");
     session.says(
@@ -201,7 +201,7 @@ fn what_is_too_large_for_a_map_or_a_secret_is_refused() {
 }
 
 #[test]
-fn a_broken_api_server_is_found_with_crictl_and_mended() {
+fn a_broken_api_server_is_found_with_crictl_and_fixed() {
     let mut session = Session::new();
     session.ok(&format!(
         "sed -i 's/127.0.0.1:2379/127.0.0.1:2399/' {MANIFESTS}/kube-apiserver.yaml; sleep 60"
@@ -214,7 +214,7 @@ fn a_broken_api_server_is_found_with_crictl_and_mended() {
         "sed -i 's/127.0.0.1:2399/127.0.0.1:2379/' {MANIFESTS}/kube-apiserver.yaml; sleep 30"
     ));
     session.ok("kubectl wait --for=condition=Ready nodes --all");
-    // A manifest that is none stops what it was with the next look at the whole folder, and the kubelet says why.
+    // An invalid manifest stops its pod at the next directory scan, and the kubelet logs why.
     session.ok(&format!("cp {MANIFESTS}/kube-scheduler.yaml .; echo ' x: [' >> {MANIFESTS}/kube-scheduler.yaml; sleep 25"));
     session.says("journalctl -u kubelet", "Could not process manifest file");
     session.says("crictl ps --name kube-scheduler -q | wc -l", "0");
@@ -223,10 +223,10 @@ fn a_broken_api_server_is_found_with_crictl_and_mended() {
 }
 
 #[test]
-fn a_forgotten_backup_takes_back_what_was_changed() {
+fn a_backup_in_the_manifest_directory_reverts_a_change() {
     let mut session = Session::new();
     let manifest = format!("{MANIFESTS}/kube-scheduler.yaml");
-    // Whatever its name ends with, it is a manifest of the same pod.
+    // Regardless of its extension, the copy is a manifest for the same pod.
     session.ok(&format!("cp {manifest} {manifest}.bak; sleep 30"));
     session.ok(&format!("sed -i 's/leader-elect=true/leader-elect=false/' {manifest}"));
     let told = "sleep 5; kubectl get pod -n kube-system kube-scheduler-controlplane -o yaml | grep leader-elect";
@@ -238,7 +238,7 @@ fn a_forgotten_backup_takes_back_what_was_changed() {
 }
 
 #[test]
-fn a_container_is_called_as_its_pod_unless_it_has_the_machines_network() {
+fn hostname_is_the_pod_name_unless_on_the_host_network() {
     let mut session = Session::new();
     session.ok("kubectl run box --image=busybox -- sleep 1000");
     session.ok("kubectl wait --for=condition=Ready pod/box --timeout=60s");
@@ -251,7 +251,7 @@ fn a_container_is_called_as_its_pod_unless_it_has_the_machines_network() {
 }
 
 #[test]
-fn a_snapshot_brings_back_a_deleted_namespace_once_the_manifest_names_its_folder() {
+fn a_restored_snapshot_brings_back_a_deleted_namespace() {
     let mut session = Session::new();
     session.ok("kubectl create namespace shop; kubectl create deployment web --image=nginx -n shop; sleep 5");
     session.ok(&format!("{ETCDCTL} snapshot save /var/lib/etcd/yesterday.db"));
@@ -261,9 +261,9 @@ fn a_snapshot_brings_back_a_deleted_namespace_once_the_manifest_names_its_folder
         "etcdutl snapshot restore yesterday.db --data-dir /var/lib/etcd-restored --bump-revision 1000000000 \
          --mark-compacted",
     );
-    // Nobody else may look into it.
+    // Only the owner may read it.
     session.says("stat -c %a /var/lib/etcd-restored", "700");
-    // The container keeps its own path; only what is mounted there is another.
+    // The path inside the container stays the same, and only the host path changes.
     session.ok(&format!("sed -i 's#path: /var/lib/etcd$#path: /var/lib/etcd-restored#' {MANIFESTS}/etcd.yaml; sleep 60"));
     session.ok("kubectl wait --for=condition=Available deployment/web -n shop --timeout=60s");
     let revision =

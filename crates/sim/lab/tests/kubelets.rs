@@ -1,4 +1,4 @@
-//! What kubelets say and write when something is wrong with a pod, and for their nodes: the scene `kubeadm`.
+//! The kubelets' logs and writes for failing pods and for their nodes, in the scene `kubeadm`.
 
 use crate::kubeadm::{MANIFESTS, Session};
 
@@ -30,13 +30,13 @@ END
 kubectl apply -f pod.yaml"#;
 
 #[test]
-fn what_cannot_be_mounted_is_one_event_that_counts() {
+fn repeated_mount_failures_are_one_event_with_a_count() {
     let mut session = Session::new();
     session.ok(WITHOUT_SECRET);
     session.ok("sleep 590");
     let events = "kubectl get events --field-selector involvedObject.name=web,reason=FailedMount";
     let counts = session.ok(&format!("{events} -o jsonpath='{{.items[*].count}}'"));
-    // After half a second, one, two and so on up to two minutes.
+    // The backoff doubles from half a second up to two minutes.
     let count: u32 = counts.parse().unwrap_or_else(|_| panic!("it is one event: {counts}"));
     assert!((10..=14).contains(&count), "{count}");
     session.ok("kubectl create secret generic key --from-literal=a=b");
@@ -44,7 +44,7 @@ fn what_cannot_be_mounted_is_one_event_that_counts() {
 }
 
 #[test]
-fn nobody_waits_for_events_that_cannot_be_kept() {
+fn unavailable_event_storage_does_not_block_a_rollout() {
     let mut session = Session::new();
     let manifest = format!("{MANIFESTS}/kube-apiserver.yaml");
     let flag = "    - --etcd-servers-overrides=/events#https://127.0.0.1:2399";
@@ -55,7 +55,7 @@ fn nobody_waits_for_events_that_cannot_be_kept() {
 }
 
 #[test]
-fn what_belongs_to_a_node_names_it() {
+fn a_node_owns_its_lease_and_csi_node() {
     let mut session = Session::new();
     for node in ["controlplane", "node01", "node02"] {
         let uid = session.ok(&format!("kubectl get node {node} -o jsonpath='{{.metadata.uid}}'"));

@@ -1,4 +1,4 @@
-//! Kubernetes under faults: nothing that was acknowledged is lost, and every controller comes to rest.
+//! Kubernetes under faults: no acknowledged write is lost, and every controller converges.
 
 use lab::{Planted, SimOptions, simulate};
 
@@ -14,13 +14,13 @@ fn run(seed: u64, planted: Option<Planted>) -> Vec<String> {
 }
 
 #[test]
-fn objects_survive_and_controllers_come_to_rest() {
+fn objects_survive_and_controllers_converge() {
     for seed in [3, 4] {
         assert_eq!(run(seed, None), Vec::<String>::new(), "seed {seed}");
     }
 }
 
-/// Watches of the API server that lose an event leave controllers with what is gone, or without what is there.
+/// If the API server's watches lose events, controllers keep deleted objects or miss existing ones.
 #[test]
 fn controllers_that_miss_events_are_found() {
     let failures = run(3, Some(Planted::DroppedEvent { every: 20 }));
@@ -29,10 +29,10 @@ fn controllers_that_miss_events_are_found() {
     }
 }
 
-/// Of two who change the same object one must be refused. A server that writes without its compare lets the later one
-/// win, and the other's change is lost.
+/// One of two concurrent updates must be refused. Without its compare, the server lets the later
+/// one win and loses the other.
 #[test]
-fn updates_that_nobody_compares_are_found() {
+fn updates_lost_without_compares_are_found() {
     let failures = run(3, Some(Planted::NoCompares));
     let is_lost = |text: &String| text.contains("has lost the updates");
     assert!(failures.iter().any(is_lost), "{failures:?}");

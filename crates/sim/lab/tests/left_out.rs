@@ -1,9 +1,9 @@
-//! What a real control plane has and the lab's has not says so.
+//! Features of a real control plane that the lab omits are reported as omitted.
 
 use crate::kubeadm::Session;
 
 #[test]
-fn what_is_left_out_says_so_and_what_kubernetes_lacks_too_is_not_found() {
+fn omitted_paths_are_reported_and_unknown_paths_are_not_found() {
     let mut session = Session::new();
     for (path, said) in [
         ("/metrics", "/metrics is not in this lab"),

@@ -3,7 +3,7 @@
 use crate::kubeadm::Session;
 
 #[test]
-fn who_listens_at_the_loopback_is_heard_on_its_machine_alone() {
+fn a_loopback_listener_is_reachable_only_from_its_machine() {
     let mut session = Session::new();
     let listening = session.ok("ss -ltn | tr -s ' ' | cut -d' ' -f4");
     for socket in ["127.0.0.1:10248", "*:10250", "127.0.0.1:10257", "127.0.0.1:10259", "*:6443"] {
@@ -20,7 +20,7 @@ fn who_listens_at_the_loopback_is_heard_on_its_machine_alone() {
 #[test]
 fn two_listen_at_one_port_only_if_their_addresses_differ() {
     let mut session = Session::new();
-    // etcd's port for its peers is open at the machine's own address.
+    // etcd's peer port is bound only to the machine's own address.
     session.ok("kubectl proxy --port=2380 > log & sleep 1; curl -s http://127.0.0.1:2380/version");
     let taken = |at: &str| format!("listen tcp {at}: bind: address already in use");
     for port in [2379, 2380, 6443, 10_248] {

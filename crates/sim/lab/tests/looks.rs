@@ -1,4 +1,4 @@
-//! A look at what the cluster has: it shows all of it, and no actor can tell that it took place.
+//! A look shows all of the cluster's stored state and has no effect that an actor can observe.
 
 use frame::{Look, LookRange};
 use lab::{InProcess, Lab, SessionOptions};

@@ -1,4 +1,4 @@
-//! What Raft does not survive, done by hand: the lab names the writes that are gone.
+//! Manual actions that Raft cannot tolerate. The lab must name the lost writes.
 
 use lab::{InProcess, Lab, SessionOptions};
 
@@ -44,7 +44,7 @@ fn start(session: &mut InProcess, at: u32, data_dir: &str) {
     type_at(session, &format!("controller-{at}"), &line);
 }
 
-/// Enters a line, and gives what it prints within some seconds.
+/// Enters a line, runs for a few more seconds, and returns the line's output.
 fn type_at(session: &mut InProcess, host: &str, line: &str) -> String {
     let until = session.lab().now() + 10_000_000;
     let (_, output) =
@@ -59,7 +59,7 @@ fn losses(session: &InProcess) -> Vec<String> {
 }
 
 #[test]
-fn an_old_disk_that_comes_back_takes_writes_with_it() {
+fn restoring_an_old_disk_loses_writes() {
     let mut session = three();
     type_at(&mut session, "controller-1", "pkill -9 etcd; cp -r /var/lib/etcd old");
     start(&mut session, 1, "/var/lib/etcd");
@@ -71,7 +71,7 @@ fn an_old_disk_that_comes_back_takes_writes_with_it() {
     start(&mut session, 1, "/var/lib/etcd");
     assert_eq!(losses(&session), [] as [String; 0]);
     start(&mut session, 2, "/var/lib/etcd");
-    // Candidates of three, one of them gone, may need a while.
+    // With one of three members down, the election may take a while.
     type_at(&mut session, "client", "sleep 5");
     let lost = losses(&session);
     assert!(
@@ -82,7 +82,7 @@ fn an_old_disk_that_comes_back_takes_writes_with_it() {
 }
 
 #[test]
-fn a_member_that_begins_anew_as_who_it_was_takes_writes_with_it() {
+fn restarting_a_wiped_member_with_its_old_id_loses_writes() {
     let mut session = three();
     type_at(&mut session, "controller-2", "pkill -9 etcd");
     let txn = r#"printf 'val("a") = "1"\n\nput name Alice\ndel a\n\n\n' | etcdctl txn"#;
@@ -93,7 +93,7 @@ fn a_member_that_begins_anew_as_who_it_was_takes_writes_with_it() {
     type_at(&mut session, "controller-1", "rm -rf /var/lib/etcd");
     start(&mut session, 1, "/var/lib/etcd");
     start(&mut session, 2, "/var/lib/etcd");
-    // Candidates of three, one of them gone, may need a while.
+    // With one of three members down, the election may take a while.
     type_at(&mut session, "client", "sleep 5");
     let lost = losses(&session);
     let named = "c2 leads without writes that were acknowledged: name (revision 3), the deletion of a (revision 3)";
@@ -101,7 +101,7 @@ fn a_member_that_begins_anew_as_who_it_was_takes_writes_with_it() {
 }
 
 #[test]
-fn a_restored_snapshot_is_without_what_came_after_it() {
+fn restoring_a_snapshot_loses_later_writes() {
     let mut session = three();
     type_at(
         &mut session,
@@ -130,7 +130,7 @@ fn a_restored_snapshot_is_without_what_came_after_it() {
 }
 
 #[test]
-fn what_a_power_failure_leaves_on_the_disks_is_no_loss() {
+fn a_power_failure_loses_no_acknowledged_writes() {
     let mut session = three();
     type_at(&mut session, "client", "etcdctl put name Alice; etcdctl del a");
     for at in 0..3 {

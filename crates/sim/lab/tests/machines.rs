@@ -1,4 +1,5 @@
-//! Machines of their own addresses: people go from one to another, and members run where they are started.
+//! Machines with separate addresses: users log in from one to another, and members run where they
+//! are started.
 
 use lab::{InProcess, Lab, LabEvent, SessionOptions};
 
@@ -19,7 +20,7 @@ pub(crate) fn session(controllers: u32) -> InProcess {
     session
 }
 
-/// Enters lines at a console, each when there is a prompt again, and gives what came: `2:text`, `2=0`.
+/// Enters lines at a console, 3 s apart, and returns the output (`2:text`) and statuses (`2=0`).
 pub(crate) fn enter(session: &mut InProcess, host: &str, lines: &[&str]) -> String {
     let mut log: Vec<String> = Vec::new();
     for line in lines {
@@ -41,7 +42,7 @@ pub(crate) fn enter(session: &mut InProcess, host: &str, lines: &[&str]) -> Stri
 }
 
 #[test]
-fn whoever_logs_in_elsewhere_goes_on_there_and_comes_back() {
+fn ssh_moves_the_prompt_and_exit_returns_it() {
     let mut session = session(2);
     let log = enter(
         &mut session,
@@ -59,7 +60,7 @@ fn whoever_logs_in_elsewhere_goes_on_there_and_comes_back() {
 }
 
 #[test]
-fn a_machine_has_consoles_of_its_own() {
+fn a_machine_has_several_local_consoles() {
     let mut session = session(1);
     assert_eq!(enter(&mut session, "controller-0", &["A=1; echo a > f"]), "1=0");
     assert_eq!(enter(&mut session, "controller-0:1", &["echo $A; cat f"]), "2:|a| 2=0");
@@ -72,7 +73,7 @@ fn a_machine_has_consoles_of_its_own() {
 }
 
 #[test]
-fn sudo_gives_a_shell_of_somebody_else() {
+fn su_and_sudo_switch_the_user() {
     let mut session = session(1);
     let lines = [
         "useradd -m ann",
@@ -110,14 +111,14 @@ fn members_on_three_machines_form_a_cluster() {
     assert!(put.ends_with(":OK| 4=0"), "{put}");
     let got = enter(&mut session, "controller-2", &["etcdctl get a --print-value-only"]);
     assert!(got.ends_with(":b| 5=0"), "{got}");
-    // Nobody listens at the client's own loopback.
+    // No member listens on the client's loopback.
     let none = enter(&mut session, "client", &["etcdctl --command-timeout=1s get a"]);
     assert!(none.ends_with("6=1"), "{none}");
     assert_eq!(session.lab().world().violations(), [] as [String; 0]);
 }
 
 #[test]
-fn a_frame_tells_what_runs_on_a_machine_and_where_it_listens() {
+fn a_frame_lists_a_machines_services_and_listeners() {
     let mut session = session(2);
     let unit = "[Service]\nType=notify\nExecStart=/usr/bin/etcd --name a --data-dir /var/lib/etcd \
                 --listen-client-urls http://10.240.0.10:2379 \
@@ -164,7 +165,7 @@ fn machines_of_one_seed_run_alike() {
 }
 
 #[test]
-fn a_cut_parts_machines_with_all_that_runs_there() {
+fn a_partition_separates_whole_machines() {
     let mut session = session(2);
     let lines =
         ["lab cut 'client|controller-0'", "ssh controller-1 hostname", "ssh controller-0 hostname"];
@@ -180,7 +181,7 @@ fn a_cut_parts_machines_with_all_that_runs_there() {
 }
 
 #[test]
-fn a_machines_clock_is_its_own() {
+fn each_machine_has_a_separate_clock() {
     let mut session = session(1);
     let lines =
         ["lab clock controller-0 +1d", "date +%d; ssh controller-0 date +%d", "lab clock m1 +1d"];
@@ -190,7 +191,7 @@ fn a_machines_clock_is_its_own() {
 }
 
 #[test]
-fn an_installed_release_takes_the_place_of_what_the_machine_came_with() {
+fn an_installed_release_replaces_the_preinstalled_one() {
     let mut session = session(1);
     let archive = "etcd-v3.5.37-linux-amd64";
     let lines = [
@@ -213,7 +214,7 @@ fn a_lost_machine_is_an_empty_one_with_its_name_and_address() {
     enter(&mut session, "controller-0", &["echo a > kept; etcd > /dev/null 2>&1 &"]);
     let put = enter(&mut session, "controller-0", &["etcdctl put a b"]);
     assert!(put.ends_with(":OK| 2=0"), "{put}");
-    // Somebody is there from elsewhere, and something runs at the machine's own console.
+    // One user is logged in remotely, and a command runs at the machine's local console.
     enter(&mut session, "client", &["ssh controller-0"]);
     enter(&mut session, "controller-0", &["sleep 100"]);
     let log = enter(&mut session, "controller-1", &["lab lose controller-0"]);
@@ -245,7 +246,7 @@ fn a_lost_machine_is_an_empty_one_with_its_name_and_address() {
 }
 
 #[test]
-fn a_member_of_a_machine_is_started_there_alone() {
+fn a_member_can_only_be_started_on_its_machine() {
     let mut session = session(1);
     enter(&mut session, "controller-0", &["etcd > /dev/null 2>&1 &", "pkill -9 etcd"]);
     let log = enter(&mut session, "client", &["lab start default"]);

@@ -1,13 +1,14 @@
-//! Of several controller managers one works, the holder of a lease: the scenes `api-server` and `kubeadm-ha`.
+//! Leader election among controller managers, where only the lease holder works, in the scenes
+//! `api-server` and `kubeadm-ha`.
 
 use crate::control_planes;
 use crate::registry;
 
-/// Its controllers, in the order in which it has written.
+/// The controller manager's program and lease name.
 const MANAGER: &str = "kube-controller-manager";
 
 #[test]
-fn the_lease_of_a_manager_that_died_is_taken_when_its_time_is_over() {
+fn a_dead_managers_lease_is_acquired_after_it_expires() {
     let line = "kube-controller-manager --leader-elect=false --kubeconfig=/root/.kube/config > /dev/null 2>&1 & disown";
     let managers = "manager() { kube-controller-manager --kubeconfig=/root/.kube/config --secure-port=$1 > $1.log 2>&1 & disown; }
 manager 10257; first=$!
@@ -38,7 +39,7 @@ manager 10258";
     assert_eq!(rows[0], ["NAME", "HOLDER", "AGE"]);
     assert_eq!(rows[1][..2], [MANAGER, &first]);
 
-    // Nobody does its work until then.
+    // No controller runs until the lease expires.
     run("kill -9 $first; kubectl create deployment web --image=nginx; sleep 10");
     assert!(!run("kubectl get replicasets 2>&1").contains("web"));
     run("kubectl wait --for=condition=Available deployment/web --timeout=60s");
@@ -51,8 +52,8 @@ manager 10258";
     );
 }
 
-/// Two of a program run; the first, which leads, is asked to end. Gives its exit status, its log, and how long the lease
-/// had no holder who lives, in seconds.
+/// Runs two instances of a program and sends SIGTERM to the leader. Returns its exit status, its
+/// log, and the seconds until the other acquired the lease.
 fn ended(program: &str) -> (String, String, u64) {
     let line = format!(
         "{program} --leader-elect=false --kubeconfig=/root/.kube/config > /dev/null 2>&1 & disown"
@@ -73,7 +74,7 @@ serve 10358 & disown"
 }
 
 #[test]
-fn a_scheduler_gives_its_lease_back_and_a_controller_manager_lets_it_run_out() {
+fn a_scheduler_releases_its_lease_and_a_manager_lets_it_expire() {
     let (status, log, took_s) = ended("kube-scheduler");
     assert!(took_s <= 5, "{took_s} s");
     assert_eq!(status, "0\n");
@@ -84,14 +85,14 @@ fn a_scheduler_gives_its_lease_back_and_a_controller_manager_lets_it_run_out() {
 }
 
 #[test]
-fn a_manager_that_is_cut_off_stops_before_another_begins() {
+fn a_partitioned_manager_stops_before_another_begins() {
     let mut session = control_planes::begin();
     let holder = "kubectl get lease -n kube-system kube-controller-manager -o jsonpath={.spec.holderIdentity}";
     assert!(session.ok(holder).starts_with("controlplane_"));
     session.ok("lab cut 'controlplane|controlplane02,controlplane03,node01'");
     let kubectl =
         "kubectl --kubeconfig /etc/kubernetes/admin.conf --server https://172.30.2.2:6443";
-    // First another member of etcd has to lead, and then another manager.
+    // etcd must elect a new leader first, and then the managers.
     let line = format!(
         "sleep 10; {kubectl} create deployment web --image=nginx
 for n in $(seq 60); do {kubectl} get replicasets -o name | grep web && break; sleep 1; done"

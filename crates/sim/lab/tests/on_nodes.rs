@@ -1,4 +1,4 @@
-//! What people do on the machines of a cluster that kubeadm has made: join again, copy files, look at ports.
+//! Tasks on the nodes of a kubeadm cluster: rejoining, copying files and listing ports.
 
 use crate::kubeadm::Session;
 
@@ -15,7 +15,7 @@ fn a_node_that_has_left_joins_again_phase_by_phase() {
     session.ok("ssh node01 kubeadm join phase preflight $(cat words)");
     session.ok("ssh node01 kubeadm join phase kubelet-start $(cat words)");
     session.ok("sleep 20; kubectl wait --for=condition=Ready node/node01 --timeout=60s");
-    // The other one is told by a file.
+    // The other node joins with a discovery file.
     session.ok("ssh node02 kubeadm reset -f; kubectl delete node node02");
     let info = "kubectl get cm cluster-info -n kube-public -o jsonpath='{.data.kubeconfig}' > info";
     session.ok(&format!("{info}; scp info node02:/root/"));
@@ -35,7 +35,7 @@ fn files_go_to_a_container_and_come_back() {
     assert_eq!(session.ok("kubectl cp d box:/tmp"), "");
     let found = session.ok("kubectl exec box -- sh -c 'cd /tmp/d; find . | sort; ls -l one'");
     assert!(found.starts_with(".\n./e\n./e/empty\n./e/two\n./one\n-rwxrwxrwx "), "{found}");
-    // A name that is not there yet is the copy's own, and a container can be chosen.
+    // A destination that does not exist names the copy, and a container can be selected.
     session.ok("kubectl cp d/one default/box:/tmp/uno -c box --no-preserve");
     let mode = session.ok("kubectl exec box -- sh -c 'cat /tmp/uno; ls -l /tmp/uno'");
     assert!(mode.starts_with("one\n-rwxr-xr-x "), "{mode}");
@@ -70,7 +70,7 @@ fn files_go_to_a_container_and_come_back() {
 }
 
 #[test]
-fn logs_begin_when_they_are_told_to() {
+fn logs_honour_since_time_and_other_options() {
     let mut session = Session::new();
     session
         .ok("kubectl run box --image=busybox -- sh -c 'echo one; sleep 30; echo two; sleep 10000'");
@@ -80,7 +80,7 @@ fn logs_begin_when_they_are_told_to() {
                 \"2006\"\n";
     assert_eq!(wrong, (1, text.to_string()));
     assert_eq!(session.ok("kubectl logs box --since=25s"), "two\n");
-    // An hour east of Greenwich it is later already.
+    // The same instant with a UTC offset of one hour.
     let east = "$(date -u -d '-25 seconds +1 hour' +%Y-%m-%dT%H:%M:%S+01:00)";
     assert_eq!(session.ok(&format!("kubectl logs box --since-time={east}")), "two\n");
     assert_eq!(
@@ -95,7 +95,7 @@ fn logs_begin_when_they_are_told_to() {
 }
 
 #[test]
-fn ports_are_shown_with_whom_they_belong_to() {
+fn ss_shows_ports_with_their_processes() {
     let mut session = Session::new();
     let all = session.ok("ss -tlnp");
     assert!(all.starts_with("State  Recv-Q Send-Q Local Address:Port"), "{all}");

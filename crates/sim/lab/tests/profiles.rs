@@ -1,4 +1,4 @@
-//! The page knows nothing of the lab's list of profiles, yet has the same one; and the switch between them.
+//! The page's separate list of profiles must match the lab's. Also tests switching profiles.
 
 use host::{Host, HostOptions};
 use lab::{InProcess, Lab, LabEvent, SessionOptions, WorldOptions};
@@ -12,7 +12,7 @@ fn the_page_offers_the_profiles_that_there_are() {
     assert_eq!(compared, frame::PROFILES_COMPARED);
 }
 
-/// Runs `lab profile WORD`: status, output, and the profile of the session that is wanted.
+/// Runs `lab profile WORD`. Returns the status, the output and the requested profile.
 fn ask(terminal: bool, word: &str) -> (i32, String, Option<String>) {
     let options = SessionOptions::default();
     let world = WorldOptions::new(options.seed);

@@ -1,11 +1,12 @@
-//! A store that events have filled: what everybody says, and the way back, on the control plane of the scene `kubeadm`.
+//! A store filled to its quota by events: the resulting errors and the recovery, in the scene
+//! `kubeadm`.
 
 use crate::kubeadm::{MANIFESTS, Session};
 
 const ETCDCTL: &str = "etcdctl --cacert=/etc/kubernetes/pki/etcd/ca.crt \
                        --cert=/etc/kubernetes/pki/etcd/server.crt --key=/etc/kubernetes/pki/etcd/server.key";
 const FULL: &str = "etcdserver: mvcc: database space exceeded";
-/// Two megabytes of them.
+/// Generates two megabytes of events.
 const EVENTS: &str = "message=$(printf '%040000d' 0)
 for n in $(seq 50); do cat <<END
 ---
@@ -41,7 +42,7 @@ kubectl wait --for=condition=Ready nodes --all --timeout=60s"
         "kubectl create configmap more",
         &format!("error: failed to create configmap: {FULL}"),
     );
-    // Who only reads notices nothing.
+    // Reads are unaffected.
     assert_eq!(session.ok("kubectl get configmap kept -o jsonpath={.data.v}"), "1");
     let log = |name: &str| {
         format!("crictl logs $(crictl ps -a --name {name} -q | tail -1) 2>&1 | grep -v '^I'")
@@ -50,7 +51,7 @@ kubectl wait --for=condition=Ready nodes --all --timeout=60s"
         &log("kube-apiserver"),
         &format!("rpctypes.EtcdError{{code:0x8, desc:\\\"{FULL}\\\"}}: {FULL}\" logger=\"UnhandledError\""),
     );
-    // No lease can be renewed either, so nobody leads any more.
+    // Leases cannot be renewed either, so the controller manager loses its leadership.
     session.says(
         &format!("sleep 20; {}", log("kube-controller-manager")),
         &format!(
@@ -59,7 +60,7 @@ kubectl wait --for=condition=Ready nodes --all --timeout=60s"
     );
     session.says(&log("kube-controller-manager"), "\"leaderelection lost/stopped\"");
 
-    // What takes no room is done all the same.
+    // Requests that need no space still succeed.
     session.ok("kubectl delete events --all > /dev/null");
     session.ok(&format!(
         "{ETCDCTL} compact $({ETCDCTL} endpoint status -w json | jq '.[0].Status.header.revision')"

@@ -1,5 +1,5 @@
-//! Certificates in use: real members speak TLS to each other and to a real etcdctl with certificates that were
-//! made in the lab, and the lab's members with those of the real openssl and cfssl.
+//! Certificate interoperability. Real members and a real etcdctl use TLS with certificates created
+//! in the lab, and the lab's members use certificates from real openssl and cfssl.
 
 #![allow(clippy::disallowed_methods)] // real programs with real files
 
@@ -10,10 +10,11 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use crate::handmade::run;
 
-/// Each is tried once in a quarter of a second.
+/// Maximum attempts, a quarter of a second apart.
 const TRIES_MAX: u32 = 120;
 
-/// An authority and a member by cfssl, another authority with a member and a client by openssl.
+/// Creates a CA and a member certificate with cfssl, and a second CA, member and client with
+/// openssl.
 const MADE_HERE: &str = r#"
 echo '{"CN": "one", "key": {"algo": "rsa", "size": 2048}}' | cfssl gencert -initca - | cfssljson -bare ca1
 echo '{"CN": "m1", "hosts": ["127.0.0.1"]}' | cfssl gencert -ca ca1.pem -ca-key ca1-key.pem - | cfssljson -bare m1
@@ -32,14 +33,14 @@ cat ca1.pem ca2.pem > both.pem
 const FILES: [&str; 7] =
     ["both.pem", "m1.pem", "m1-key.pem", "m2.pem", "m2-key.pem", "client.pem", "client-key.pem"];
 
-/// A real program of the machine: beside the etcd that is named, or in the path.
+/// The path of a real program: next to `ETCD_LAB_REAL_ETCD`, or else on the `PATH`.
 fn program(name: &str) -> PathBuf {
     let named = std::env::var_os("ETCD_LAB_REAL_ETCD").map(PathBuf::from);
     let beside = named.map(|etcd| etcd.with_file_name(name)).filter(|path| path.is_file());
     beside.unwrap_or_else(|| name.into())
 }
 
-/// An empty folder that is gone in the end.
+/// A temporary directory that is removed on drop.
 struct Folder(PathBuf);
 
 impl Folder {
@@ -56,7 +57,7 @@ impl Drop for Folder {
     }
 }
 
-/// A real member, which ends with its owner.
+/// A real member's process, which is killed on drop.
 struct Member(Child);
 
 impl Drop for Member {
@@ -128,7 +129,7 @@ fn real_members_take_certificates_that_were_made_in_the_lab() {
     assert!((0..TRIES_MAX).any(|at| is_healthy(&at)), "{}", both());
     let put = etcdctl(&folder.0, &[&known[..], &["put", "a", "1"]].concat());
     assert_eq!(String::from_utf8_lossy(&put.stdout), "OK\n", "{}", both());
-    // Whoever shows no certificate is nobody.
+    // A client without a certificate is refused.
     let stranger = [&trusted[..], &["--command-timeout=1s", "put", "a", "2"]].concat();
     assert!(!etcdctl(&folder.0, &stranger).status.success());
 }

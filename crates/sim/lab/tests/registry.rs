@@ -1,4 +1,5 @@
-//! What Kubernetes' programs write because of one command, and what a Tab knows of them: the scene `api-server`.
+//! The writes that one command causes in Kubernetes, and tab completion for it, in the scene
+//! `api-server`.
 
 use frame::Completion;
 use frame::kubernetes::{Deed, KubeAsk, KubeTold, ServerView, WriteView};
@@ -20,7 +21,7 @@ fn session() -> InProcess {
     session_of(SCENE)
 }
 
-/// With something else in place of a part of the scene's script.
+/// A session with `part` of the scene's script replaced by `other`.
 pub(crate) fn session_with(part: &str, other: &str) -> InProcess {
     assert!(SCENE.contains(part), "{part}");
     session_of(&SCENE.replacen(part, other, 1))
@@ -56,7 +57,7 @@ fn who(write: &WriteView) -> &str {
 }
 
 #[test]
-fn a_deployment_is_written_by_those_who_write_it_for_a_real_one() {
+fn a_deployment_has_the_same_writers_as_in_a_real_cluster() {
     let mut session = session();
     let before = view(&session).writes.iter().map(|write| write.revision).max().unwrap_or(0);
     run(&mut session, "kubectl create deployment nginx --image=nginx --replicas=2");
@@ -64,7 +65,7 @@ fn a_deployment_is_written_by_those_who_write_it_for_a_real_one() {
     let view = view(&session);
     let own = |write: &&WriteView| write.revision > before && write.key.contains("/default/nginx");
     let writes: Vec<&WriteView> = view.writes.iter().filter(own).collect();
-    // A real 1.36 has made 30 writes of it (`golden/write-sequences.txt`).
+    // A real 1.36 made 30 such writes.
     println!("{} writes", writes.len());
     assert!((25..=35).contains(&writes.len()), "{} writes", writes.len());
     let of = |directory: &str, deed: Deed| -> Vec<&str> {
@@ -87,7 +88,7 @@ fn a_deployment_is_written_by_those_who_write_it_for_a_real_one() {
     assert!(writes.is_sorted_by_key(|write| write.revision));
     assert_eq!(writes[0].request, "POST /apis/apps/v1/namespaces/default/deployments");
     assert!(writes.iter().all(|it| it.asked_us <= it.sent_us && it.sent_us < it.written_us));
-    // They know of each other by watching.
+    // The components coordinate through watches.
     let watches = |program: &str, directory: &str| {
         let prefix = format!("/registry/{directory}");
         view.callers.iter().any(|it| it.program == program && it.watches.contains(&prefix))
@@ -101,7 +102,7 @@ fn texts(session: &InProcess, line: &str) -> Vec<String> {
 }
 
 #[test]
-fn a_tab_knows_kubernetes_programs_and_objects() {
+fn tab_completes_kubernetes_programs_and_objects() {
     let mut session = session();
     run(
         &mut session,

@@ -1,4 +1,4 @@
-//! Services, as a real systemd 252 ran and told of them.
+//! Services, compared with the behaviour and output of a real systemd 252.
 
 use lab::{CaseOutcome, run_case};
 
@@ -11,7 +11,7 @@ fn passes(text: &str) {
 }
 
 #[test]
-fn services_run_fail_and_are_told_of_as_with_systemd() {
+fn services_run_fail_and_are_reported_as_by_systemd() {
     passes(include_str!("services/as_systemd_does.trycmd"));
 }
 

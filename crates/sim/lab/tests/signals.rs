@@ -1,4 +1,4 @@
-//! Servers that a signal has stopped: each answers nothing and does nothing until it goes on.
+//! Servers stopped with SIGSTOP neither respond nor act until they are continued.
 
 use crate::kubeadm::Session;
 use crate::machines;
@@ -12,13 +12,13 @@ fn etcd() -> Session {
 const STATE: &str = "ps u | grep ' etcd$' | tr -s ' ' | cut -d' ' -f4";
 
 #[test]
-fn a_stopped_etcd_answers_when_it_goes_on() {
+fn a_stopped_etcd_answers_once_continued() {
     let mut session = etcd();
     session.ok("kill -STOP $(pidof etcd)");
     assert_eq!(session.ok(STATE), "T\n");
     session.says("etcdctl --command-timeout=1s get a", "context deadline exceeded");
     session.says("lab status", "default  paused ");
-    // Whoever asks in time has an answer.
+    // A request that has not timed out by then gets its response.
     session.ok("etcdctl get a > got & sleep 1; kill -CONT $(pidof etcd); wait $!");
     assert_eq!(session.ok("cat got"), "a\nb\n");
     assert_eq!(session.ok(STATE), "S\n");
@@ -26,7 +26,7 @@ fn a_stopped_etcd_answers_when_it_goes_on() {
 }
 
 #[test]
-fn a_stopped_etcd_hears_of_other_signals_later_and_is_killed_at_once() {
+fn a_stopped_etcd_defers_sigterm_but_not_sigkill() {
     let mut session = etcd();
     session.ok("kill -STOP $(pidof etcd); kill $(pidof etcd); sleep 5; pidof etcd");
     session.ok("kill -CONT $(pidof etcd); sleep 1; ! pidof etcd && tail -1 log | grep closed");
@@ -36,7 +36,7 @@ fn a_stopped_etcd_hears_of_other_signals_later_and_is_killed_at_once() {
 }
 
 #[test]
-fn who_is_paused_at_the_page_has_a_stopped_process() {
+fn a_member_paused_in_the_page_has_a_stopped_process() {
     let mut session = etcd();
     session.ok("lab pause default");
     assert_eq!(session.ok(STATE), "T\n");
@@ -46,7 +46,7 @@ fn who_is_paused_at_the_page_has_a_stopped_process() {
 }
 
 #[test]
-fn a_job_that_was_stopped_goes_on_in_the_background() {
+fn a_stopped_job_continues_in_the_background() {
     let mut session = machines::session(1);
     let lines = [
         "etcd > log 2>&1 &",
@@ -60,7 +60,7 @@ fn a_job_that_was_stopped_goes_on_in_the_background() {
 }
 
 #[test]
-fn a_service_that_was_stopped_ends_in_good_order() {
+fn a_service_under_sigstop_still_shuts_down_cleanly() {
     let mut session =
         Session::of("start = \"\"\"\ntrue\n\"\"\"", &[("controlplane", "172.30.1.2")]);
     session.ok("printf '[Service]\nExecStart=/usr/bin/etcd\n' > /etc/systemd/system/etcd.service");
@@ -95,7 +95,7 @@ fn a_stopped_kubelet_leaves_its_containers_alone() {
 }
 
 #[test]
-fn a_stopped_container_is_started_anew_by_its_kubelet() {
+fn a_stopped_container_is_restarted_by_its_kubelet() {
     let mut session = Session::new();
     session.ok("pidof etcd > before; kill -STOP $(pidof etcd)");
     session.ok("while pidof etcd > after; cmp -s before after; do sleep 10; done");

@@ -1,4 +1,4 @@
-//! A person at the console of a whole lab: etcdctl's questions are answered by the lines that follow.
+//! Interactive use of a lab's console: later lines answer etcdctl's prompts.
 
 use lab::{InProcess, Lab, LabEvent, SessionOptions};
 
@@ -13,7 +13,8 @@ fn session() -> InProcess {
     session
 }
 
-/// Enters lines a second apart (`^D` is a key) and gives what came, as `1:text`, `1=0` and `2>1`.
+/// Enters lines a second apart (`^D` is a key). Returns output as `1:text`, statuses as `1=0`, and
+/// input consumed by a command as `2>1`.
 fn enter(session: &mut InProcess, lines: &[&str]) -> String {
     let mut log = Vec::new();
     for line in lines {

@@ -1,5 +1,5 @@
-//! TLS between a console's etcdctl and an `etcd` that was started there: who gets in, and what each
-//! failing handshake says.
+//! TLS between etcdctl and an `etcd` started at the console: which clients are accepted, and the
+//! error of each failing handshake.
 
 use std::collections::BTreeMap;
 
@@ -72,7 +72,7 @@ impl Session {
         self.0.exec(line, until).unwrap_or_else(|| panic!("it does not end: {line}"))
     }
 
-    /// Exit status, output and what the teacher says of a line.
+    /// A line's exit status, output and tips.
     fn told(&mut self, line: &str) -> (i32, String, String) {
         self.0.take_events();
         let exec = self.0.lab_mut().exec("client", line).expect("there is a client");
@@ -92,7 +92,7 @@ impl Session {
         }
     }
 
-    /// The output of a line that must go well.
+    /// The output of a line that must succeed.
     fn ok(&mut self, line: &str) -> String {
         let (status, output) = self.run(line);
         assert_eq!(status, 0, "{line}: {output}");
@@ -105,7 +105,7 @@ impl Session {
         self.ok("lab wait http://127.0.0.1:42379");
     }
 
-    /// What etcdctl's warning says of a call that cannot connect.
+    /// The error in etcdctl's warning for a call that cannot connect.
     fn refusal(&mut self, flags: &str) -> String {
         let line = format!("etcdctl {flags} get a --command-timeout=1s");
         let (status, output) = self.run(&line);
@@ -157,7 +157,7 @@ fn every_failing_handshake_has_its_text() {
         (flags_of("old"), bad),
         (format!("{AT} {alice}"), UNKNOWN),
         (AT.to_string(), UNKNOWN),
-        // Nothing else in the flags is about TLS, so this one is forgotten.
+        // Without any other TLS flag, this one is ignored.
         (format!("{AT} --insecure-skip-tls-verify"), UNKNOWN),
         (format!("{AT} --cacert=other.crt {alice}"), &hint),
         (
@@ -174,7 +174,7 @@ fn every_failing_handshake_has_its_text() {
 }
 
 #[test]
-fn a_server_whose_time_is_over_is_refused() {
+fn an_expired_server_certificate_is_refused() {
     let mut lab = Session::new("3.5");
     lab.serve("--cert-file=old.crt --key-file=old.key");
     let text = lab.refusal(&format!("{AT} --cacert=ca.crt"));
@@ -199,13 +199,13 @@ fn a_certificates_name_is_the_user_and_a_claim_is_not() {
     assert_eq!(status, 1);
     assert!(output.ends_with("Error: etcdserver: permission denied\n"), "{output}");
     assert_eq!(lab.ok(&format!("etcdctl {root} get mine")), "mine\n1\n");
-    // A login says more than the certificate.
+    // A login takes precedence over the certificate.
     assert_eq!(lab.ok(&format!("etcdctl {alice} --user=root:root put other 1")), "OK\n");
 }
 
-/// A process knows no session of the one before it: the client sees that, and connects again.
+/// A restarted server does not know the previous process's sessions, so the client reconnects.
 #[test]
-fn a_keep_alive_goes_on_after_its_server_came_back() {
+fn a_keep_alive_continues_after_a_server_restart() {
     let mut lab = Session::new("3.5");
     lab.serve(SERVE);
     let root = flags_of("root");
@@ -219,7 +219,7 @@ fn a_keep_alive_goes_on_after_its_server_came_back() {
 }
 
 #[test]
-fn the_old_api_speaks_tls_too() {
+fn the_v2_api_supports_tls() {
     let mut lab = Session::new("3.4");
     lab.serve(SERVE);
     let at = format!("ETCDCTL_API=2 etcdctl {AT} --ca-file=ca.crt");
@@ -236,7 +236,7 @@ fn the_old_api_speaks_tls_too() {
 }
 
 #[test]
-fn etcd_makes_a_certificate_itself_when_told_so() {
+fn auto_tls_generates_a_certificate() {
     let mut lab = Session::new("3.4");
     lab.serve("--auto-tls");
     let insecure = "--insecure-transport=false --insecure-skip-tls-verify";
@@ -247,7 +247,7 @@ fn etcd_makes_a_certificate_itself_when_told_so() {
 }
 
 #[test]
-fn etcd_does_not_start_over_files_that_do_not_fit() {
+fn etcd_does_not_start_with_invalid_tls_files() {
     let mut lab = Session::new("3.4");
     for (flags, text) in [
         (
@@ -279,8 +279,8 @@ fn etcd_does_not_start_over_files_that_do_not_fit() {
     }
 }
 
-/// Certificates where kubeadm puts them, used and misused as course notes do: the matrix was measured
-/// on 3.5.1. The last column is a part of what the teacher says.
+/// Certificates in kubeadm's locations, used and misused as in course notes. The matrix was
+/// measured on 3.5.1. The last column is a substring of the expected tip.
 #[test]
 fn the_certificates_of_the_course_notes() {
     let mut lab = Session::new("3.5");

@@ -1,4 +1,4 @@
-//! Tokens that nodes join with, and what the controller manager does for them: the scene `kubeadm`.
+//! Bootstrap tokens and their controllers in the controller manager, in the scene `kubeadm`.
 
 use crate::kubeadm::Session;
 
@@ -12,7 +12,7 @@ fn signers(session: &mut Session) -> Vec<String> {
     all.lines().filter_map(|line| line.strip_prefix("jws-kubeconfig-")).map(String::from).collect()
 }
 
-/// The part of the controller manager that has written a key last.
+/// The controller that last wrote a key.
 fn last_writer(session: &Session, key: &str) -> String {
     let mut writes = session.writes();
     writes.retain(|write| write.key == key);

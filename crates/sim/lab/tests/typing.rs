@@ -1,5 +1,5 @@
-//! Lines as a person enters them, and what checks then see of programs that go on: watchers, events,
-//! what was shown, what runs, and how far members are.
+//! Lines entered as a user would, and the checks on running programs: watchers, events, output,
+//! processes and member progress.
 
 use frame::{Goal, Step};
 use lab::{InProcess, Lab, SessionOptions};
@@ -15,7 +15,7 @@ fn begin(session: &mut InProcess) {
     session.lab_mut().begin_step(Step::default()).expect("an empty step");
 }
 
-/// Why a check does not hold now; empty when it does. The step goes on.
+/// Why a check fails now, or an empty string if it holds. Starts a step with that check.
 fn reason(session: &mut InProcess, check: &str) -> String {
     let goal = Goal { check: check.into(), ..Goal::default() };
     let step = Step { goals: vec![goal], ..Step::default() };
@@ -29,7 +29,7 @@ fn enter(session: &mut InProcess, lines: &[&str]) -> Result<i32, String> {
 }
 
 #[test]
-fn a_watch_in_the_background_is_seen_and_heard() {
+fn checks_see_a_background_watch_and_its_events() {
     let mut session = session();
     let goal = |check: &str| Goal { check: check.into(), ..Goal::default() };
     let checks = [
@@ -56,7 +56,7 @@ fn a_watch_in_the_background_is_seen_and_heard() {
     ];
     assert_eq!(enter(&mut session, &lines), Ok(0));
     assert_eq!(met(&mut session), [true, true, true, false]);
-    // A new step begins without what the old one heard, but the watcher is still there.
+    // A new step starts without the old step's events, but the watcher still exists.
     assert_eq!(
         reason(&mut session, "watchers(/orders/1)==1 && !events(/orders/) && !told(/PUT/)"),
         ""
@@ -66,7 +66,7 @@ fn a_watch_in_the_background_is_seen_and_heard() {
 }
 
 #[test]
-fn a_watch_of_the_bare_prefix_does_not_hear_what_is_below() {
+fn a_watch_without_prefix_flag_does_not_cover_longer_keys() {
     let mut session = session();
     begin(&mut session);
     assert_eq!(enter(&mut session, &["etcdctl watch /orders/", "^C"]), Ok(130));
@@ -104,7 +104,7 @@ fn commit_and_lag_of_members_are_known() {
         reason(&mut session, "member(m1).last==committed() && member(m2).last<committed()"),
         ""
     );
-    // Alone, the leader writes what nobody will confirm.
+    // Without a quorum, the leader appends an entry that cannot commit.
     let lines = ["lab kill m2; lab kill m3; etcdctl put a 2; echo done"];
     assert_eq!(enter(&mut session, &lines), Ok(0));
     assert_eq!(reason(&mut session, "member(m1).last==committed()+1"), "");
@@ -122,20 +122,20 @@ fn a_program_that_failed_within_a_line_is_known() {
 }
 
 #[test]
-fn what_stands_at_the_end_of_long_output_was_printed_too() {
+fn checks_see_the_end_of_long_output() {
     let mut session = session();
     let check = "out(/password=s3cr3t/)";
     let goals = vec![Goal { check: check.into(), ..Goal::default() }];
     session.lab_mut().begin_step(Step { goals, ..Step::default() }).expect("a good step");
     assert_eq!(enter(&mut session, &["seq 20000; echo password=s3cr3t"]), Ok(0));
     assert!(session.judge().expect("it can be judged").passes());
-    // Much later output pushes it out, and nothing breaks.
+    // Enough later output evicts it without an error.
     assert_eq!(enter(&mut session, &["seq 100000", "seq 100000"]), Ok(0));
     assert!(!session.judge().expect("it can be judged").passes());
 }
 
 #[test]
-fn a_console_stops_the_time_and_the_next_line_plays_on() {
+fn a_console_pauses_time_and_the_next_line_resumes() {
     let mut session = session();
     begin(&mut session);
     assert_eq!(enter(&mut session, &["lab hold"]), Ok(0));
@@ -150,9 +150,9 @@ fn a_console_stops_the_time_and_the_next_line_plays_on() {
     assert_eq!(reason(&mut session, "healthy()==2"), "");
 }
 
-/// What the judge looks at changes no run.
+/// Evaluating goals does not change a run.
 #[test]
-fn looking_changes_nothing() {
+fn evaluating_goals_does_not_change_a_run() {
     let run = |judges: bool| {
         let mut session = session();
         let goal = Goal { check: "watchers(a) && told(/x/)".into(), ..Goal::default() };

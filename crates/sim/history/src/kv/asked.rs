@@ -1,23 +1,23 @@
-//! Who asked for which entry of the log: equal requests stand in one group.
+//! Matches log entries to the operations that requested them. Equal requests form one group.
 //!
-//! In a group, an operation can only own an entry that was applied after it began. So the k-th
-//! entry without an owner needs k operations that began before it; and among operations that were
-//! answered, the earliest answer takes the earliest entry that fits.
+//! Within a group, an operation can only own an entry that was applied after it began. The k-th
+//! unowned entry therefore needs k operations that began before it. Among answered operations, the
+//! earliest answer takes the earliest matching entry.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::OpId;
 use crate::request::{Request, Response};
 
-/// Lost writes remembered. Beyond that an entry without an owner proves nothing any more.
+/// Maximum lost writes to remember. Beyond that, an unowned entry is no longer a violation.
 const LOST_MAX: usize = 65_536;
 
-/// An entry of the log that nobody owns yet.
+/// A log entry that no operation has claimed yet.
 #[derive(Clone, Debug)]
 pub(super) struct Entry {
     pub(super) seq: u64,
     pub(super) index: u64,
-    /// What the model answers there.
+    /// The model's response for this entry.
     pub(super) due: Response,
     pub(super) request: Request,
 }
@@ -46,7 +46,7 @@ impl Asked {
         self.groups.entry(group_of(request)).or_default().open.insert(began);
     }
 
-    /// Gives the entry back when nobody can have asked for it.
+    /// Adds an applied entry. Returns it if no operation can have requested it.
     pub(super) fn applied(&mut self, entry: Entry) -> Option<Entry> {
         let key = group_of(&entry.request);
         let Some(group) = self.groups.get_mut(&key) else {
@@ -61,7 +61,7 @@ impl Asked {
         None
     }
 
-    /// The first entry since `began` that `fits` is taken from the group, and the operation with it.
+    /// Removes and returns the first entry since `began` that `fits`, and closes the operation.
     pub(super) fn claim(
         &mut self,
         request: &Request,
@@ -78,7 +78,7 @@ impl Asked {
         entry
     }
 
-    /// An operation owns nothing.
+    /// Closes an operation that owns no entry.
     pub(super) fn drop(&mut self, request: &Request, began: Began) {
         let key = group_of(request);
         if let Some(group) = self.groups.get_mut(&key) {
@@ -104,7 +104,7 @@ impl Asked {
         }
     }
 
-    /// How much is remembered: groups, and entries in them.
+    /// The number of groups, and of entries in them.
     #[cfg(test)]
     pub(super) fn sizes(&self) -> (usize, usize) {
         (self.groups.len(), self.groups.values().map(|group| group.entries.len()).sum())
@@ -115,7 +115,7 @@ impl Asked {
         self.has_forgotten
     }
 
-    /// Takes out an entry that no operation is left for; settles the group when there is none.
+    /// Removes an entry that no remaining operation can own. If there is none, settles the group.
     pub(super) fn uncovered(&mut self, request: &Request) -> Option<Entry> {
         let key = group_of(request);
         let group = self.groups.get_mut(&key)?;
@@ -128,14 +128,14 @@ impl Asked {
         None
     }
 
-    /// Entries from before all that is open can only be those of lost operations; and a group
-    /// without operations is over.
+    /// Assigns entries older than every open operation to lost operations, and removes the group
+    /// once it is empty.
     fn settle(&mut self, key: &Request) {
         let Some(group) = self.groups.get_mut(key) else { return };
         while let Some(entry) = group.entries.front()
             && group.open.first().is_none_or(|(seq, _)| *seq > entry.seq)
         {
-            // Uncovered ones are taken out by their own function, which says so.
+            // Entries without an owner are left for `uncovered`, which reports them.
             let owned = group.lost.first().is_some_and(|(seq, _)| *seq < entry.seq);
             if !owned && !is_of_the_cluster(key) {
                 break;
@@ -164,12 +164,14 @@ impl Group {
     }
 }
 
-/// What the cluster asks of itself: expired leases and automatic compactions need no client.
+/// Whether the cluster may propose this itself: lease expiry and automatic compaction need no
+/// client.
 fn is_of_the_cluster(request: &Request) -> bool {
     matches!(request, Request::LeaseRevoke { .. } | Request::Compact { .. })
 }
 
-/// What an operation and its entry have in common: a lease's id may be the server's choice.
+/// The group key shared by an operation and its entry. It omits a lease id, which the server may
+/// choose.
 fn group_of(request: &Request) -> Request {
     match request {
         Request::LeaseGrant { .. } => Request::LeaseGrant { id: 0 },

@@ -1,19 +1,20 @@
-//! The checker for long runs: the applied log gives the order of writes, so nothing is searched.
+//! The linearizability checker for long runs. The applied log gives the order of writes, so no
+//! search is needed.
 //!
-//! It is fed what happens as it happens: a client asks, an entry of the log is applied for the first
-//! time by any member, a client is answered. Every write must be an entry that was applied between
-//! its question and its answer, each entry must be somebody's write and only once, and each answer
-//! must be what the model says at that place. A linearizable read must show one revision, at least
-//! the newest that was acknowledged to anybody before it began, and that revision as it was.
-//! Serializable reads may show any revision, as it was.
+//! It is fed events as they happen: requests, the first application of each log entry by any
+//! member, and responses. Every write must match an entry applied between its request and its
+//! response. Every entry must belong to exactly one write, and every response must match the
+//! model's at that position. A linearizable read must return the true contents of one revision, no
+//! older than the newest revision acknowledged before the read began. A serializable read may
+//! return the true contents of any revision.
 //!
-//! Entries and questions meet by what they contain, since a lost answer leaves nothing else to go
-//! by. Where equal requests overlap, the earliest answer takes the earliest entry that fits, which
-//! finds an assignment whenever there is one.
+//! Entries are matched to requests by content, since nothing else identifies a request whose
+//! response was lost. Among overlapping equal requests, the earliest response takes the earliest
+//! matching entry, which finds an assignment whenever one exists.
 //!
-//! An event costs O(log n) and what the model does for it. Memory holds what is open, a bounded
-//! number of lost writes, the model, and a window of revisions; what would need more is counted as
-//! not judged.
+//! An event costs O(log n) plus the model's work. Memory holds the open operations, a bounded
+//! number of lost writes, the model, and a window of revisions. Responses that would need more are
+//! counted as not judged.
 
 mod asked;
 mod reads;
@@ -38,13 +39,13 @@ pub type OpId = u64;
 /// Violations kept: one bug can break many answers.
 const VIOLATIONS_MAX: usize = 50;
 
-/// Claims remembered, to name who an entry belonged to that comes twice.
+/// Number of recent claims kept, to name the owner of an entry that is applied twice.
 const CLAIMS_MAX: usize = 256;
 
-/// Open reads can hold back so many windows of revisions, not more.
+/// Open reads can retain at most this many windows of revisions.
 const WINDOWS_MAX: i64 = 4;
 
-/// How much was done.
+/// Counts of the events processed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Counts {
     /// Operations that began.
@@ -53,7 +54,7 @@ pub struct Counts {
     pub applied: u64,
     /// Answers judged.
     pub judged: u64,
-    /// Answers of which at least a part rests on something no longer kept, or not told.
+    /// Responses that depend in part on discarded or unknown data.
     pub not_judged: u64,
     /// Operations without an answer.
     pub lost: u64,
@@ -68,18 +69,18 @@ pub struct Counts {
 struct Open {
     client: u32,
     request: Request,
-    /// Its place in the order of what was fed.
+    /// Its sequence number among the events fed.
     seq: u64,
-    /// What had been acknowledged when it began.
+    /// The acknowledged revisions when it began.
     floor: Floor,
 }
 
-/// What anybody had been told.
+/// The highest revision and compaction acknowledged to any client.
 #[derive(Clone, Copy, Debug, Default)]
 struct Floor {
     revision: i64,
     compacted: i64,
-    /// The operation that was told the revision, and its client.
+    /// The operation that returned the revision, and its client.
     by: Option<(OpId, u32)>,
 }
 
@@ -127,8 +128,8 @@ impl Checker {
         }
     }
 
-    /// From now on members write keys that begin with `prefix` by themselves, for locks and
-    /// elections (rules Y): such an entry needs no client. What it does is judged as ever.
+    /// Allows members to write keys under `prefix` without a client request, as they do for locks
+    /// and elections. The effects of such entries are still checked.
     pub fn served(&mut self, prefix: Bytes) {
         // No key is empty, and the empty prefix would excuse everything.
         if !prefix.is_empty() && !self.recipes.iter().any(|known| prefix.starts_with(known)) {
@@ -136,7 +137,7 @@ impl Checker {
         }
     }
 
-    /// A client asks.
+    /// Records a client's request.
     pub fn invoke(&mut self, op: OpId, client: u32, now: Micros, request: Request) {
         self.tick(now);
         self.counts.invoked += 1;
@@ -153,8 +154,8 @@ impl Checker {
         self.open.insert(op, open);
     }
 
-    /// An entry of the log was applied by a member, for the first time by any; in the order of the
-    /// log. Entries that a member refused for reasons outside the model (auth, quota) are not told.
+    /// Records the first application of a log entry by any member, in log order. Do not pass
+    /// entries that were refused for reasons outside the model (auth, quota).
     pub fn applied(&mut self, request: Request, index: u64) {
         self.seq += 1;
         if !request.is_logged() {
@@ -174,7 +175,7 @@ impl Checker {
         self.forget();
     }
 
-    /// A client was answered; also with an error that says what the model's would.
+    /// Records a response, including an error that the model can return.
     pub fn returned(&mut self, op: OpId, now: Micros, response: Response) {
         self.tick(now);
         let Some(open) = self.close(op) else { return };
@@ -196,7 +197,7 @@ impl Checker {
         self.forget();
     }
 
-    /// Nobody will answer: it may have happened, may happen later, or never.
+    /// Records that no response will arrive. The operation may take effect at any time, or never.
     pub fn lost(&mut self, op: OpId) {
         self.seq += 1;
         let Some(open) = self.close(op) else { return };
@@ -206,7 +207,7 @@ impl Checker {
         }
     }
 
-    /// A client was told that it certainly did not and will not happen.
+    /// Records that the operation certainly did not and will not take effect.
     pub fn rejected(&mut self, op: OpId) {
         self.seq += 1;
         let Some(open) = self.close(op) else { return };
@@ -221,7 +222,7 @@ impl Checker {
         &self.violations
     }
 
-    /// What was done so far.
+    /// The current counts.
     pub fn counts(&self) -> Counts {
         self.counts
     }
@@ -274,7 +275,8 @@ impl Checker {
                 Ok(())
             }
             None => {
-                // Whatever it answered, it was acknowledged: one entry is its own.
+                // The response is wrong, but the write was acknowledged, so it still owns one
+                // entry.
                 let entry = self.asked.claim(&open.request, (open.seq, op), |_| true);
                 self.asked.drop(&open.request, (open.seq, op));
                 if let Some(entry) = &entry {
@@ -306,7 +308,7 @@ impl Checker {
         self.uncovered(&open.request, Some(open.name(op)));
     }
 
-    /// Entries that nobody is left for.
+    /// Reports the entries that no remaining operation can own.
     fn uncovered(&mut self, request: &Request, refused: Option<String>) {
         while let Some(entry) = self.asked.uncovered(request) {
             match &refused {
@@ -360,7 +362,7 @@ impl Open {
     }
 }
 
-/// Whether an answer is that of an entry.
+/// Whether a response matches an entry.
 fn fits(open: &Open, entry: &Entry, response: &Response) -> Result<(), String> {
     if let (Request::LeaseGrant { id: asked }, Answer::LeaseGrant { id }) =
         (&open.request, &response.answer)

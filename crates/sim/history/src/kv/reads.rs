@@ -1,11 +1,11 @@
-//! Reads: which revision they show, and whether it was so.
+//! Checks the revision and contents of reads.
 
 use super::{Checker, Open, has_any};
 use crate::model::{agrees, read_in};
 use crate::request::{Answer, Error, RangeRequest, Request, Response};
 
 impl Checker {
-    /// What is wrong with a read, as the end of a sentence.
+    /// Checks a read. The error is the end of a sentence.
     pub(super) fn judge_read(&mut self, open: &Open, response: &Response) -> Result<(), String> {
         let (ranges, serializable) = open.request.reads();
         let Request::Kv(op) = &open.request else {
@@ -65,7 +65,7 @@ impl Checker {
         ))
     }
 
-    /// Whether some state between the read's beginning and now fails it so (Q3).
+    /// Checks that some state since the read began could have returned this error.
     fn read_failed(
         &self,
         open: &Open,

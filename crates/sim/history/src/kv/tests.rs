@@ -1,4 +1,4 @@
-//! The smallest histories of each kind, and what the checker remembers.
+//! Minimal histories of each kind, and the checker's memory use.
 
 use super::*;
 use crate::request::{DeleteRequest, Error, KeyValue, Op, PutRequest, RangeAnswer, RangeRequest};
@@ -24,7 +24,7 @@ fn get_at(key: &'static str, revision: i64, serializable: bool) -> Request {
     Request::Kv(Op::Range(range))
 }
 
-/// A checker of a store in which op 1 put a=1 at revision 2 (entry 5) and was told so.
+/// A checker after op 1's put of a=1 was acknowledged at revision 2 (entry 5).
 fn after_a_put() -> Checker {
     let mut checker = Checker::new(100);
     checker.invoke(1, 1, 10, Request::put("a", "1"));
@@ -34,7 +34,7 @@ fn after_a_put() -> Checker {
 }
 
 #[test]
-fn a_read_that_began_later_sees_what_was_acknowledged() {
+fn a_later_read_sees_acknowledged_writes() {
     let mut checker = after_a_put();
     checker.invoke(2, 2, 30, Request::get("a"));
     checker.returned(2, 40, found(2, &[("a", "1", 2)]));
@@ -70,7 +70,7 @@ fn a_read_that_began_before_may_see_either() {
 }
 
 #[test]
-fn a_stale_read_must_still_show_what_was() {
+fn a_stale_read_must_show_a_real_past_state() {
     let mut checker = after_a_put();
     checker.invoke(2, 2, 30, get_at("a", 0, true));
     checker.returned(2, 40, found(1, &[]));
@@ -81,7 +81,7 @@ fn a_stale_read_must_still_show_what_was() {
 }
 
 #[test]
-fn a_write_needs_an_entry_of_its_own() {
+fn each_write_needs_exactly_one_entry() {
     let mut checker = after_a_put();
     checker.applied(Request::put("a", "1"), 6);
     checker.invoke(2, 2, 30, Request::put("b", "1"));
@@ -169,7 +169,7 @@ fn leases_end_and_revisions_are_compacted_without_a_client() {
 }
 
 #[test]
-fn members_write_by_themselves_only_where_a_recipe_was_asked_for() {
+fn members_may_write_only_under_requested_lock_prefixes() {
     let mut checker = Checker::new(100);
     checker.served("".into());
     checker.served("a/lock/".into());
@@ -202,7 +202,7 @@ fn revisions_before_the_window_are_counted_not_judged() {
 }
 
 #[test]
-fn nothing_is_remembered_of_what_is_over() {
+fn finished_operations_use_no_memory() {
     let mut checker = Checker::new(10);
     for n in 0..1000 {
         let put = || Request::put(format!("{}", n % 7), format!("{n}"));

@@ -1,14 +1,14 @@
-//! Whether a response is the one that was due.
+//! Compares an observed response with the expected one.
 
 use crate::request::{Answer, KeyValue, Op, Order, RangeAnswer, RangeRequest, Request, Response};
 
-/// Compares what was seen with what the model says, field by field; what the history does not tell
-/// is not judged.
+/// Compares an observed response with the model's, field by field. Fields missing from the history
+/// are not checked.
 ///
 /// # Errors
 /// The first difference, as the end of a sentence: "answered revision 3 where 2 was due".
 pub fn agrees(request: &Request, due: &Response, seen: &Response) -> Result<(), String> {
-    // The error itself says more than a missing revision.
+    // A mismatched error is more informative than a missing revision.
     let both_told =
         !matches!(due.answer, Answer::Error(_)) && !matches!(seen.answer, Answer::Error(_));
     if both_told
@@ -19,7 +19,7 @@ pub fn agrees(request: &Request, due: &Response, seen: &Response) -> Result<(), 
     }
     match request {
         Request::Kv(op) => op_agrees(op, &due.answer, &seen.answer),
-        // Without an id of its own, the server's choice is as good as any.
+        // If the client requested no id, the server may choose any.
         Request::LeaseGrant { id: 0 } if matches!(seen.answer, Answer::LeaseGrant { .. }) => Ok(()),
         _ => same(&due.answer, &seen.answer),
     }
@@ -120,7 +120,7 @@ fn pairs(due: &[KeyValue], seen: &[KeyValue]) -> Result<(), String> {
     Ok(())
 }
 
-/// Whether a pair is the one that was due.
+/// Checks a pair against the expected one.
 pub(crate) fn pair(due: &KeyValue, seen: &KeyValue) -> Result<(), String> {
     let what = |what: &str, due: i64, seen: i64, of: &KeyValue| {
         Err(format!("answered {what} {seen} of {} where {due} was due", name(of)))

@@ -1,8 +1,9 @@
-//! What a correct etcd answers: a plain map of keys with their revisions, one request at a time.
+//! A model of etcd: a plain map of keys with their revisions, which processes one request at a
+//! time.
 //!
-//! Written from rules R1 to R5, Q1 to Q10, P1 to P4, T1 to T9, C1 and L1 of etcd-semantics.md and kept apart
-//! from crate `mvcc`, so that the two can disagree. Limits and duplicate keys (T5, T6) are checked
-//! before a request gets into the log, so the model never meets them.
+//! It covers revisions, ranges, puts, transactions, compaction and leases, and is independent of
+//! crate `mvcc` so that each can expose bugs in the other. Size limits and duplicate keys are
+//! validated before a request enters the log, so the model never sees them.
 
 mod agree;
 mod search;
@@ -22,7 +23,7 @@ use crate::request::{
     Answer, Compare, KeyValue, Op, Order, RangeAnswer, RangeRequest, Relation, Target, Txn,
 };
 
-/// A living key, without its name.
+/// The value and metadata of a live key.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Stored {
     /// Its value.
@@ -38,7 +39,7 @@ pub struct Stored {
 }
 
 impl Stored {
-    /// As a client sees it, with all that can be told.
+    /// The pair as a client sees it, with all fields set.
     pub fn seen(&self, key: &Bytes) -> KeyValue {
         KeyValue {
             key: key.clone(),
@@ -56,9 +57,9 @@ impl Stored {
 pub struct Event {
     /// The key.
     pub key: Bytes,
-    /// What it became; `None`: deleted.
+    /// The new value, or `None` if it was deleted.
     pub now: Option<Stored>,
-    /// What it was before.
+    /// The previous value.
     pub before: Option<Stored>,
 }
 
@@ -72,9 +73,9 @@ pub trait View {
     ) -> Box<dyn Iterator<Item = (&'a Bytes, &'a Stored)> + 'a>;
 }
 
-/// Who knows what ranges found at revisions before the current one.
+/// A source of range results at past revisions.
 pub trait Old {
-    /// What `range` finds at its own revision; `None` when that is not kept.
+    /// The result of `range` at its revision, or `None` if that revision is not kept.
     fn range(&self, range: &RangeRequest) -> Option<RangeAnswer>;
 }
 
@@ -90,7 +91,7 @@ impl Old for NothingOld {
 /// The form of a range that an ordered map wants.
 pub(crate) type Bounds<'a> = (Bound<&'a [u8]>, Bound<&'a [u8]>);
 
-/// Bounds of a range on the wire (Q1); `None` when no key can be inside.
+/// The bounds for a request's `key` and `range_end`, or `None` if the range is empty.
 pub(crate) fn bounds<'a>(key: &'a [u8], range_end: &'a [u8]) -> Option<Bounds<'a>> {
     match range_end {
         [] => Some((Bound::Included(key), Bound::Included(key))),
@@ -122,7 +123,7 @@ impl View for BTreeMap<Bytes, Stored> {
     }
 }
 
-/// What a range finds in a view (Q6 to Q8).
+/// The result of a range over a view.
 pub fn range_in(view: &dyn View, range: &RangeRequest) -> RangeAnswer {
     let limit = u64::try_from(range.limit).ok().filter(|limit| *limit > 0).unwrap_or(u64::MAX);
     let found = view.span(&range.key, &range.range_end);
@@ -150,7 +151,7 @@ pub fn range_in(view: &dyn View, range: &RangeRequest) -> RangeAnswer {
     RangeAnswer { kvs, count, more: Some(count as u64 > limit) }
 }
 
-/// Whether all compares of a transaction hold (T2, T3).
+/// Whether all compares of a transaction hold.
 pub fn holds(view: &dyn View, txn: &Txn) -> bool {
     txn.compares.iter().all(|compare| compare_holds(view, compare))
 }
@@ -187,10 +188,10 @@ fn stands(stored: &Stored, compare: &Compare) -> bool {
     }
 }
 
-/// What an operation that only reads answers on a view of revision `revision`.
+/// The result of a read-only operation on a view at `revision`.
 ///
-/// Ranges at other revisions are asked of `old`. Whether those revisions are still there, or there
-/// yet, is the caller's to judge, as a member may know more than the view.
+/// Ranges at other revisions are passed to `old`. The caller must check whether those revisions are
+/// compacted or in the future, as a member may know more than the view.
 pub fn read_in(view: &dyn View, revision: i64, old: &dyn Old, op: &Op) -> Answer {
     match op {
         Op::Range(range) if range.revision <= 0 || range.revision == revision => {

@@ -1,5 +1,4 @@
-//! The model as the search for an order wants it: with all answers known, and with requests that may
-//! or may not have happened.
+//! Adapts the model to the linearizability search, with and without requests of unknown outcome.
 
 use super::{NothingOld, State, agrees};
 use crate::linearizable::Model;

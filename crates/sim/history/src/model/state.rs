@@ -1,4 +1,4 @@
-//! The current state, and what each request does to it.
+//! The current state, and the effect of each request on it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -32,7 +32,7 @@ struct Path {
 }
 
 impl State {
-    /// An empty store (R1).
+    /// An empty store, at revision 1.
     pub fn new() -> Self {
         State { revision: 1, compacted: -1, keys: BTreeMap::new(), leases: BTreeMap::new() }
     }
@@ -52,9 +52,9 @@ impl State {
         &self.keys
     }
 
-    /// Applies a request: what it answers, and what it changed, in order.
+    /// Applies a request. Returns its response and its events in order.
     ///
-    /// A lease granted with id 0 stays without one, as the model cannot know the server's choice.
+    /// A lease granted with id 0 stays without an id, as the model cannot know the server's choice.
     pub fn apply(&mut self, request: &Request, old: &dyn Old) -> (Response, Vec<Event>) {
         let mut events = Vec::new();
         let result = match request {
@@ -67,7 +67,7 @@ impl State {
             }
         };
         if !events.is_empty() {
-            // One revision for all changes of a request, none for a request without (R1, R2).
+            // All changes of a request share one revision. A request without changes takes none.
             self.revision += 1;
         }
         let response = match result {
@@ -91,7 +91,7 @@ impl State {
         Ok(self.run(op, path.as_ref(), old, events))
     }
 
-    /// All compares are looked at before anything changes (T1).
+    /// Evaluates all compares before anything changes.
     fn path(&self, txn: &Txn) -> Path {
         let succeeded = holds(&self.keys, txn);
         let nested = branch(txn, succeeded).iter().filter_map(|op| match op {
@@ -101,7 +101,7 @@ impl State {
         Path { succeeded, nested: nested.collect() }
     }
 
-    /// What fails does so before anything changes (T4).
+    /// Finds any error before anything changes.
     fn check(&self, op: &Op, path: Option<&Path>, in_txn: bool) -> Result<(), Error> {
         match op {
             Op::Range(range) => self.check_range(range, in_txn),
@@ -118,7 +118,8 @@ impl State {
         }
     }
 
-    /// Q3, and T4b inside a transaction.
+    /// Checks a range's revision. A negative one means the current revision, except inside a
+    /// transaction.
     fn check_range(&self, range: &RangeRequest, in_txn: bool) -> Result<(), Error> {
         let current = if in_txn { range.revision == 0 } else { range.revision <= 0 };
         if current {
@@ -132,7 +133,7 @@ impl State {
         }
     }
 
-    /// A plain put reports the lease first, one in a transaction the key (P1).
+    /// A plain put reports a missing lease first, and a put in a transaction a missing key.
     fn check_put(&self, put: &PutRequest, in_txn: bool) -> Result<(), Error> {
         let lease = put.lease == 0 || self.leases.contains_key(&put.lease);
         let keeps = put.ignore_value || put.ignore_lease;
@@ -171,7 +172,7 @@ impl State {
     }
 
     fn range(&self, range: &RangeRequest, old: &dyn Old, events: &[Event]) -> Answer {
-        // A read without a revision sees what its own transaction wrote before (R3).
+        // A read without a revision sees its own transaction's earlier writes.
         let now = range.revision <= 0 || (range.revision == self.revision && events.is_empty());
         if now {
             return Answer::Range(range_in(&self.keys, range));
@@ -236,7 +237,7 @@ impl State {
         Ok(Answer::LeaseGrant { id })
     }
 
-    /// All keys of a lease go in one revision, in order of keys.
+    /// Deletes all keys of a lease in one revision, in key order.
     fn revoke(&mut self, id: i64, events: &mut Vec<Event>) -> Result<Answer, Error> {
         let keys = self.leases.remove(&id).ok_or(Error::LeaseNotFound)?;
         for key in keys {

@@ -61,7 +61,7 @@ fn op(case: &Value) -> Op {
     Op::Delete(DeleteRequest { key, ..DeleteRequest::default() })
 }
 
-/// What came back; `None` when nobody knows whether the request happened.
+/// The response, or `None` if the request's outcome is unknown.
 pub(crate) fn response(request: &Request, case: &Value) -> Option<Response> {
     if case.get("error").is_some() {
         return None;

@@ -1,4 +1,4 @@
-//! Test tables by others lie beside the project, not in it.
+//! Loads third-party test tables, which are stored outside the repository.
 
 #![allow(clippy::disallowed_methods)] // a test reads its tables from real files
 
@@ -8,7 +8,7 @@ pub(crate) mod simulated;
 
 use serde_json::Value;
 
-/// The text of a table below `external/`, or `None` after one line that says it is absent.
+/// The text of a table under `external/`. If it is absent, prints a notice and returns `None`.
 pub(crate) fn table(name: &str) -> Option<String> {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../../shared/external/");
     let text = std::fs::read_to_string(format!("{path}{name}")).ok();
@@ -18,7 +18,7 @@ pub(crate) fn table(name: &str) -> Option<String> {
     text
 }
 
-/// The cases of a table of lines; its notes are no cases.
+/// The cases of a JSON Lines table, without its notes.
 pub(crate) fn cases(text: &str) -> Vec<Value> {
     let lines = text.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
     lines.filter(|case| case.get("_note").is_none() && case.get("note").is_none()).collect()

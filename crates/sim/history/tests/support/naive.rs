@@ -28,7 +28,7 @@ impl Naive {
         self.copies.len() as i64
     }
 
-    /// What a member that has got to `revision` answers to a range.
+    /// The response to a range from a member at `revision`.
     pub(crate) fn range_at(&self, revision: i64, range: &RangeRequest) -> Response {
         let asked = if range.revision > 0 { range.revision } else { revision };
         if asked > revision {

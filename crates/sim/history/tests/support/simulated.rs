@@ -1,4 +1,4 @@
-//! Random concurrent histories of a correct store, and ways to spoil them.
+//! Random concurrent histories of a correct store, and ways to corrupt them.
 
 use bytes::Bytes;
 use history::kv::Checker;
@@ -28,7 +28,7 @@ impl Chance {
     }
 }
 
-/// What a checker is fed; the time is the place in the history.
+/// An event fed to a checker. Its time is its index in the history.
 #[derive(Clone, Debug)]
 pub(crate) enum Fed {
     Invoke(u64, u32, Request),

@@ -1,5 +1,5 @@
-//! A client with a stream of watches: they begin in the past, now or in the future, some are
-//! cancelled, and when the stream breaks they go on through another member from where they were.
+//! A client with a stream of watches. They start at past, current or future revisions, some are
+//! cancelled, and when the stream breaks they resume on another member.
 
 use prost::Message;
 use proto::etcdserverpb::watch_create_request::FilterType;
@@ -17,14 +17,14 @@ use crate::Micros;
 
 const BACK_OFF_US: Micros = 200_000;
 const WATCHES_MAX: usize = 4;
-/// In place of a watch's id: what was asked for is for all of them.
+/// The watch id of a response addressed to the whole stream.
 const WHOLE_STREAM: i64 = -1;
 
 struct Watch {
     create: WatchCreateRequest,
-    /// As the stream knows it, once it is created there.
+    /// Its id on the stream, once it is created.
     id: Option<i64>,
-    /// Everything before this was seen; 0: it begins when it is created.
+    /// All events before this revision were received. 0 starts the watch at its creation.
     next_revision: i64,
 }
 
@@ -98,7 +98,7 @@ impl Watcher {
         self.wake_us = Some(now + self.dice.within(500_000, 6_000_000));
     }
 
-    /// From time to time something changes.
+    /// Makes a random change to the stream or its watches.
     fn change(&mut self, now: Micros, stream: u64, mouth: &mut Mouth<'_>) {
         self.wake_us = Some(now + self.dice.within(300_000, 4_000_000));
         let place = self.dice.below(self.watches.len() as u64) as usize;
@@ -182,7 +182,7 @@ impl Watcher {
         revision: i64,
         mouth: &mut Mouth<'_>,
     ) {
-        // They are created in the order in which they were asked for.
+        // Watches are created in request order.
         let Some(watch) = self.watches.iter_mut().find(|watch| watch.id.is_none()) else { return };
         if response.canceled {
             mouth.view.count("watch", How::Failed);
@@ -216,7 +216,7 @@ impl Agent for Watcher {
         match self.stream {
             None if last && !self.everything => self.wake_us = None,
             None => self.open(now, mouth),
-            // What it has seen by now must go on coming.
+            // The watch on all keys stays open to receive the remaining events.
             Some(_) if last && self.everything => self.wake_us = None,
             Some(stream) if last => {
                 mouth.cancel(stream);

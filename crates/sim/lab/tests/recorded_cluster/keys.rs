@@ -1,4 +1,4 @@
-//! Which keys are under `/registry`: those of the recorded cluster, after the same deeds.
+//! After the same commands, the keys under `/registry` must match the recorded cluster's.
 
 use std::collections::BTreeSet;
 
@@ -7,7 +7,7 @@ use regex_lite::Regex;
 use super::told_alike::Alike;
 use crate::kubeadm::{ETCDCTL, Session};
 
-/// Keys that only one of both has, and why. Those that are recorded have a `-`.
+/// Expected differences and their reasons. Keys only in the recording have a `-`.
 const OTHERWISE: &[(&str, &str)] = &[
     ("flannel", "the recorded cluster had flannel for its network"),
     (
@@ -41,7 +41,7 @@ fn the_registry_has_the_keys_of_a_real_one() {
     let alike = Alike::new();
     let keys = |text: &str| -> BTreeSet<String> {
         let key = |line: &str| match line.rsplit_once('.') {
-            // An event has its moment in its name.
+            // An event's name contains its timestamp.
             Some((object, _)) if line.contains("/events/") => alike.lines(object, false).concat(),
             _ => alike.lines(line, false).concat(),
         };

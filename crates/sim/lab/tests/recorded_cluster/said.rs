@@ -1,4 +1,5 @@
-//! What kubectl says: every command of both transcripts, in their order, over the cluster that kubeadm has made.
+//! Replays every kubectl command of both transcripts in order on a kubeadm cluster, and compares
+//! the output.
 
 use host::transcript;
 
@@ -9,11 +10,11 @@ const SCENE: &str = include_str!("../../../../../lessons/scenes/kubeadm.toml");
 const MACHINES: [(&str, &str); 3] =
     [("controlplane", "172.30.1.2"), ("node01", "172.30.2.2"), ("node02", "172.30.3.2")];
 
-/// What the transcripts found.
+/// Sets up the transcripts' initial state.
 const BEFORE: &str = include_str!("before.sh");
 
-/// What somebody has done between two commands without writing it down: before the command, with its answer, that
-/// begins so.
+/// Unrecorded commands that ran between recorded ones. Each runs before the step whose command and
+/// output start with the given text.
 const BETWEEN: &[(&str, &str)] = &[
     (
         "kubectl rollout status deployment/web",
@@ -25,14 +26,15 @@ const BETWEEN: &[(&str, &str)] = &[
         "kubectl get cm app -o yaml > cm.yaml; kubectl label cm app changed=yes; kubectl label cm app changed-",
     ),
     ("kubectl create -f cm.yaml", "sed -i '/resourceVersion\\|uid/d' cm.yaml"),
-    // The history is forgotten every five minutes.
+    // The history is compacted every five minutes.
     ("kubectl get --raw '/api/v1/configmaps?resourceVersion=2&", "sleep 590"),
     ("kubectl get pods\n", "sleep 3"),
     ("timeout 15 kubectl get pods", "lab pause controlplane"),
     ("kubectl get --raw /healthz/etcd\nok", "lab resume controlplane"),
 ];
 
-/// What 1.37 says in other words than 1.36, and a real kubelet than the ones of the recording, which were made for it.
+/// Wording that differs between 1.36 and 1.37, or between the recording's stub kubelets and a real
+/// one.
 const REWORDED: &[(&str, &str)] = &[
     (" #success=", " successThreshold="),
     (" #failure=", " failureThreshold="),
@@ -43,7 +45,8 @@ const REWORDED: &[(&str, &str)] = &[
     ("already present on machine", "already present on machine and can be accessed by the pod"),
 ];
 
-/// Commands whose answer is another here for a reason: with the reason, and all that differs. Recorded lines have a `-`.
+/// Commands whose output is expected to differ, with the reason and the full diff. Recorded lines
+/// have a `-`.
 const OTHERWISE: &[(&str, &str, &str)] = &[
     (
         "kubectl get events --sort-by=.lastTimestamp | head -8",
@@ -214,7 +217,7 @@ fn steps(text: &str) -> Vec<Step> {
     steps
 }
 
-/// The pod that a command of the transcript names, by the name that it has here.
+/// Replaces the recorded pod name in a command with the matching pod's name here.
 fn with_own_pod(session: &mut Session, command: &str) -> String {
     const RECORDED: &str = "nginx-7f8fbb96d-jwq9c";
     if !command.contains(RECORDED) {
@@ -226,7 +229,7 @@ fn with_own_pod(session: &mut Session, command: &str) -> String {
     command.replace(RECORDED, pod)
 }
 
-/// The recorded lines that did not come with `-`, those that came in their place with `+`.
+/// The diff: missing recorded lines with `-`, and unexpected lines with `+`.
 fn difference(recorded: Vec<String>, status: i32, came: &[String], own_status: i32) -> String {
     let step = transcript::Step { status, output: recorded, ..transcript::Step::default() };
     let diff =

@@ -1,11 +1,12 @@
-//! What is left of an output without what chance and clocks have put into it.
+//! Normalises output by replacing random and time-dependent values.
 //!
-//! Columns are as wide as their longest cell, so a name of another length moves all that follows. Therefore a line is
-//! taken apart into cells, and of each column only the space behind its longest cell is kept.
+//! A column is as wide as its longest cell, so a name of a different length shifts the rest of the
+//! line. Lines are therefore split into cells, and only the gap after each column's longest cell is
+//! kept.
 
 use regex_lite::Regex;
 
-/// What differs from cluster to cluster, and what stands for it. The first that fits counts.
+/// Patterns for values that vary between clusters, and their placeholders. The first match wins.
 const CHANCE: &[(&str, &str)] = &[
     (r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z", "TIME"),
     (r"[A-Z][a-z]{2}, \d\d [A-Z][a-z]{2} \d{4} \d\d:\d\d:\d\d \+0000", "TIME"),
@@ -13,7 +14,7 @@ const CHANCE: &[(&str, &str)] = &[
     (r"\b[0-9a-f]{32}\b", "HASH"),
     (r"\bapiserver-[a-z2-7]{26}", "apiserver-HASH"),
     (r"https://(127\.0\.0\.1|172\.30\.1\.2):6443", "https://API-SERVER"),
-    // The machine of the recording was called so.
+    // The recording's machine was named `vm`.
     (r"\bvm_UID", "controlplane_UID"),
     (r"([-=])[bcdf4-9]{8,10}-[bcdfghjklmnpqrstvwxz2-9]{5}\b", "${1}HASH-RANDOM"),
     (r"([-=])[bcdf4-9]{8,10}\b", "${1}HASH"),
@@ -36,7 +37,7 @@ const CHANCE: &[(&str, &str)] = &[
     (r#"^( *"?resourceVersion"?: )"\d+""#, "${1}REVISION"),
 ];
 
-/// Where a pod with a random name has come to.
+/// The node that a randomly named pod was scheduled on.
 const PLACE: &str = r"\bnode0[12]\b";
 
 pub(crate) struct Alike {
@@ -44,7 +45,7 @@ pub(crate) struct Alike {
     place: Regex,
 }
 
-/// A part of a line that two blanks or more part from others, and the column at which it begins.
+/// A part of a line delimited by two or more spaces, and its starting column.
 struct Cell<'t> {
     at: usize,
     text: &'t str,
@@ -56,7 +57,8 @@ impl Cell<'_> {
     }
 }
 
-/// The cells of a line. What it begins with belongs to the first one; blanks at its end are before an empty one.
+/// Splits a line into cells. Leading spaces belong to the first cell, and trailing spaces precede
+/// an empty one.
 fn cells(line: &str) -> Vec<Cell<'_>> {
     let start = line.len() - line.trim_start().len();
     let (mut cells, mut from) = (Vec::new(), 0);
@@ -85,18 +87,18 @@ impl Alike {
         })
     }
 
-    /// The lines of an output that two clusters have in common. The last is empty if the output ends its last line. Of a
-    /// table that is cut off nobody knows the longest cells.
+    /// The normalised lines of an output. The last is empty if the output ends with a newline. If
+    /// the table is truncated (`is_cut`), its column widths are unknown.
     pub(crate) fn lines(&self, output: &str, is_cut: bool) -> Vec<String> {
         let lines: Vec<Vec<Cell<'_>>> = output.split('\n').map(cells).collect();
         let mut made = Vec::new();
-        // What stands in one table stands in lines without a gap between them.
+        // A table is a run of consecutive lines with several cells.
         for block in lines.chunk_by(|one, next| (one.len() > 1) == (next.len() > 1)) {
             let from = made.len();
             made.extend(block.iter().map(|line| self.line(block, line, is_cut)));
             order_alike(&mut made[from..]);
         }
-        // How often a rollout is looked at is a matter of time.
+        // The number of repeated progress lines depends on timing.
         made.dedup_by(|next, one| next == one && one.starts_with("Waiting for "));
         made
     }
@@ -108,7 +110,7 @@ impl Alike {
             let gaps = block.iter().flat_map(|line| line.windows(2));
             let gaps = gaps.filter(|pair| pair[1].at == cell.at);
             let gap = gaps.map(|pair| pair[1].at - pair[0].end()).min().unwrap_or(0);
-            // A cell without a text is one that the heading has.
+            // Detect empty cells from the heading's columns.
             let skipped = |heading: &&Cell<'_>| heading.at > before.end() && heading.at < cell.at;
             let skipped = block[0].iter().filter(skipped).count();
             made.push_str(&" ".repeat(if is_cut { 2 } else { gap }));
@@ -122,7 +124,7 @@ impl Alike {
     }
 }
 
-/// Rows of which only a random name has said which comes first.
+/// Sorts the rows whose order depends only on a random name.
 fn order_alike(rows: &mut [String]) {
     let name = |row: &String| row.find("RANDOM").map(|at| row[..at].to_string());
     for rows in rows.chunk_by_mut(|one, next| name(one).is_some() && name(one) == name(next)) {
@@ -131,7 +133,7 @@ fn order_alike(rows: &mut [String]) {
 }
 
 #[test]
-fn only_chance_is_taken_away() {
+fn only_random_values_are_normalised() {
     let alike = |text: &str| Alike::new().lines(text, false);
     let one = "NAME                    READY   AGE   IP\n\
                nginx-7f8fbb96d-jwq9c   1/1     94s   10.244.1.2\n\

@@ -1,5 +1,5 @@
-//! What a command makes Kubernetes' programs write: the same keys, each created, changed and deleted in the same order,
-//! with the API server's watch cache and without it.
+//! Each command must cause the same writes as in the recording: the same keys, each created,
+//! updated and deleted in the same order, with and without the API server's watch cache.
 
 use std::collections::BTreeMap;
 
@@ -27,11 +27,11 @@ const SECTIONS: &[(&str, &str)] = &[
     ("delete 1 pod", "kubectl delete $(kubectl get pods -o name | tail -1)"),
 ];
 
-/// What the recording's kubelets did not tell, as they were made for it: that a container is stopped.
+/// The container-stop event that the recording's stub kubelets did not write.
 const KILLING: &str =
     "\n1709 CREATE v1 0 /registry/events/default/nginx-7f8fbb96d-8kngj.18e9eae900000000";
 
-/// What the commands read. The image lies on the nodes already.
+/// Creates the commands' input files and pre-pulls the image.
 const BEFORE: &str = r#"crictl pull nginx
 cat > crontab.yaml <<END
 apiVersion: apiextensions.k8s.io/v1
@@ -50,11 +50,10 @@ metadata: { name: my-cron }
 END
 "#;
 
-/// Directories of objects that follow others: how often they are written is a matter of how many changes they see at
-/// once.
+/// Prefixes of derived objects, whose number of updates depends on how changes are batched.
 const FOLLOWING: [&str; 4] = ["/deployments/", "/replicasets/", "/endpoints/", "/endpointslices/"];
 
-/// By keys without what is chance in them: the deeds of each such key, in their order.
+/// For each normalised key, the sequence of operations on every key that maps to it.
 type Writes = BTreeMap<String, Vec<Vec<Deed>>>;
 
 fn add(writes: &mut BTreeMap<String, Vec<Deed>>, key: &str, deed: Deed) {
@@ -68,7 +67,7 @@ fn add(writes: &mut BTreeMap<String, Vec<Deed>>, key: &str, deed: Deed) {
 fn alike(writes: BTreeMap<String, Vec<Deed>>) -> Writes {
     let (alike, mut made) = (Alike::new(), Writes::new());
     for (key, deeds) in writes {
-        // An event has its moment in its name.
+        // An event's name contains its timestamp.
         let key = match key.rsplit_once('.') {
             Some((object, _)) if key.contains("/events/") => object,
             _ => &key,
@@ -136,7 +135,7 @@ fn every_section_is_written_alike(scene: &str) {
 }
 
 #[test]
-fn a_command_writes_what_it_writes_on_a_real_server() {
+fn a_command_writes_the_same_as_on_a_real_server() {
     every_section_is_written_alike(registry::SCENE);
 }
 

@@ -1,4 +1,4 @@
-//! Members that are not reached, and what members refuse.
+//! Cases for unreachable members and for errors that members return.
 
 use super::{Case, after, case};
 

@@ -119,9 +119,9 @@ pub struct Completion {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Candidate {
-    /// Quoted for the shell, with what follows it: a space, or `/` for a directory.
+    /// Quoted for the shell, with its suffix: a space, or `/` for a directory.
     pub text: String,
-    /// What is shown in a list.
+    /// The text shown in a list.
     pub shown: String,
     /// A few words, such as a flag's meaning; may be empty.
     pub about: String,

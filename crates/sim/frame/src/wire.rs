@@ -38,7 +38,7 @@ impl Flavor for Append<'_> {
     }
 }
 
-/// Decodes a message; the error says what was wrong with the bytes.
+/// Decodes a message. The error describes why the bytes are malformed.
 pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, String> {
     postcard::from_bytes(bytes).map_err(|e| format!("malformed message: {e}"))
 }

@@ -111,7 +111,7 @@ pub struct Lab {
 }
 
 impl Lab {
-    /// A new session with its members starting. The error says which option is bad.
+    /// A new session with its members starting. The error names the invalid option.
     #[cfg(feature = "host")]
     pub fn new(options: SessionOptions) -> Result<Lab, String> {
         Lab::with_world(options.clone(), WorldOptions::new(options.seed))

@@ -46,7 +46,7 @@ fn a_running_members_database_has_the_latest_write() {
         "cp $LAB/m1.data/member/snap/db copy; etcdctl snapshot status copy -w json | jq .revision";
     prints(&mut session, &format!("etcdctl put a 1; {copy}"), "OK\n2\n");
     prints(&mut session, &format!("etcdctl put b 1; {copy}"), "OK\n3\n");
-    // Without a read of its directory, the member recovers normally.
+    // The member still restarts with all its data.
     prints(&mut session, "lab kill m1; lab start m1; lab wait m1; etcdctl get b", "b\n1\n");
 }
 

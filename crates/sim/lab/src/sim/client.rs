@@ -1,4 +1,4 @@
-//! One client of the API: it asks, waits for the answer or its own time-out, pauses, and asks again.
+//! One API client: it sends a request, waits for the response or a timeout, pauses, and repeats.
 
 use bytes::Bytes;
 use prost::Message;

@@ -9,7 +9,7 @@ use lab::InProcess;
 use super::told_alike::Alike;
 use crate::registry;
 
-/// The sections of the recording in the order in which they were written, and what was entered.
+/// The recording's sections in order, each with its command.
 const SECTIONS: &[(&str, &str)] = &[
     (
         "kubectl create deployment nginx",

@@ -1,5 +1,5 @@
-//! Reads that may be stale still show a real past state (G1): the content of whatever revision they
-//! claim ([`history::serializable`]).
+//! A serializable read may be stale, but must return the true contents of the revision that it
+//! claims ([`history::serializable`]).
 
 use history::past::Replay;
 use history::request::{Op, Request};

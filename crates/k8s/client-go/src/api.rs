@@ -1,4 +1,4 @@
-//! The API server as its own programs see it: plain requests, and watches.
+//! The API client of the Kubernetes components: requests and watches.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -21,19 +21,19 @@ use crate::line::{LOST, Line};
 pub struct Api {
     pub kernel: Rc<dyn Kernel>,
     server: Rc<Server>,
-    /// The program that asks, as it names itself in requests.
+    /// The user agent.
     agent: String,
-    /// What the program says of objects.
+    /// The program's queue of events.
     pub(crate) events: Rc<Queue>,
-    /// The first refusal since somebody has asked for it: others may only follow from it.
+    /// The first error since `refusal` was last called. Later ones may be its consequences.
     refused: RefCell<Option<Status>>,
 }
 
-/// One connection for all who ask on behalf of a program.
+/// The connection shared by all clients of a program.
 struct Server {
     kernel: Rc<dyn Kernel>,
     line: Rc<Line>,
-    /// Watches over it.
+    /// The connection's health check task.
     task: TaskId,
     token: String,
 }
@@ -51,20 +51,20 @@ pub(crate) struct Events {
 }
 
 impl Events {
-    /// The next piece, or how it has ended.
+    /// The next chunk, or how the stream ended.
     pub(crate) async fn next(&self) -> Result<Bytes, CallResult> {
         let heard = self.server.line.hear(&*self.server.kernel, self.stream.next()).await;
         heard.unwrap_or(Err(CallResult::ConnectionLost))
     }
 }
 
-/// What Go's server says to a client that speaks no TLS where it is to be spoken.
+/// The response of Go's server to plain HTTP on a TLS port.
 const WANTS_TLS: &[u8] = b"Client sent an HTTP request to an HTTPS server.";
 
 impl Api {
-    /// As that program.
+    /// A client whose user agent names `program`.
     pub fn new(kernel: Rc<dyn Kernel>, config: &Config, program: &str) -> Api {
-        // A server without a certificate serves all the same in the lab.
+        // In the lab, a server without a certificate serves plain HTTP.
         let peer = Peer::new(&config.address, config.tls.clone()).or_plain();
         let line = Rc::new(Line::new(peer, kernel.now_us()));
         let task = kernel.executor().spawn(line.clone().watch_over(kernel.clone()));
@@ -74,25 +74,25 @@ impl Api {
         Api { kernel, server, agent, events: Rc::default(), refused: RefCell::default() }
     }
 
-    /// The same server, asked by a part of that program, such as `replicaset-controller`.
+    /// A client for one component of the program, such as `replicaset-controller`.
     pub fn by(&self, part: &str) -> Api {
         let agent = format!("{}/{part}", self.agent);
         Api { agent, events: self.events.clone(), ..self.apart() }
     }
 
-    /// The same for work that does not keep the program's events alive.
+    /// A client that does not keep the program's event queue alive.
     pub(crate) fn apart(&self) -> Api {
         let (kernel, server, agent) =
             (self.kernel.clone(), self.server.clone(), self.agent.clone());
         Api { kernel, server, agent, events: Rc::default(), refused: RefCell::default() }
     }
 
-    /// What was refused since this was last asked. Whoever only came too late, or reached nobody, was not refused.
+    /// Takes the first error since the last call. 404s, 409s and connection failures do not count.
     pub fn refusal(&self) -> Option<Status> {
         self.refused.take()
     }
 
-    /// Of what a request asks for, as an error names it.
+    /// The full URL of a request, for error messages.
     pub fn url(&self, target: &str) -> String {
         format!("https://{}{target}", self.server.line.peer.host)
     }
@@ -121,7 +121,7 @@ impl Api {
         let body = body.map(|body| Bytes::from(compact(body))).unwrap_or_default();
         let message = self.message(method, target, kind, body);
         let response = match self.exchange(message.clone()).await? {
-            // It has been started anew, with a certificate.
+            // The server has restarted with TLS enabled.
             response if response.status == 400 && response.body.starts_with(WANTS_TLS) => {
                 self.server.line.peer.forget();
                 self.exchange(message).await?
@@ -170,7 +170,7 @@ impl Api {
         self.send("PATCH", target, "application/merge-patch+json", Some(patch)).await
     }
 
-    /// The part of an object that is the caller's.
+    /// Server-side apply.
     pub async fn apply(&self, target: &str, part: &Value) -> Result<Value, Status> {
         self.send("PATCH", target, "application/apply-patch+yaml", Some(part)).await
     }
@@ -184,12 +184,13 @@ impl Api {
         self.server.line.peer.connect(&*self.kernel).await
     }
 
-    /// That connection is no good any more.
+    /// Drops the connection.
     pub(crate) fn forget(&self) {
         self.server.line.peer.forget();
     }
 
-    /// Events, a line each, behind the answer's head. It goes by the connection that an earlier request has made.
+    /// Opens a watch on the existing connection. The response head is followed by one event per
+    /// line.
     pub(crate) fn watch(&self, target: &str) -> Events {
         let stream = self.server.line.peer.open(&*self.kernel, METHOD, Metadata::default());
         stream.send(self.message("GET", target, "application/json", Bytes::new()));

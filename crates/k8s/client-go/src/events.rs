@@ -1,7 +1,7 @@
-//! Events: what a program says of an object (`client-go/tools/record`, and `tools/events` for the scheduler).
+//! The event recorder (`client-go/tools/record`, and `tools/events` for the scheduler).
 //!
-//! Whoever says something goes on at once: [`queue`] sends it, and [`correlator`] counts what is said again. Left out:
-//! series of the newer form, since the scheduler says nothing twice.
+//! Recording does not block: [`queue`] sends events, and [`correlator`] aggregates repeats. Left
+//! out: `events.k8s.io` event series, since the scheduler never repeats an event.
 
 mod correlator;
 mod queue;
@@ -29,7 +29,7 @@ pub fn stamp(wall_us: u64) -> String {
     posix::format_date(wall_us, "%Y-%m-%dT%H:%M:%SZ")
 }
 
-/// What a program says of an object.
+/// An event about an object.
 #[derive(Clone, Copy)]
 pub struct Event<'a> {
     about: &'a Value,
@@ -40,7 +40,7 @@ pub struct Event<'a> {
     node: &'a str,
 }
 
-/// Says something of an object. It resolves at once.
+/// Records an event. Resolves immediately.
 pub async fn record(api: &Api, about: &Value, by: &str, reason: &str, message: &str) {
     Event::new(about, by, reason, message).send(api);
 }
@@ -55,7 +55,7 @@ impl<'a> Event<'a> {
         Event { field, ..self }
     }
 
-    /// By a program that is there once for each node.
+    /// Sets the node, for a per-node component such as the kubelet.
     pub fn on(self, node: &'a str) -> Event<'a> {
         Event { node, ..self }
     }
@@ -79,7 +79,8 @@ impl<'a> Event<'a> {
         api.events.add(api, event);
     }
 
-    /// As an action, in the newer form of events; `instance` is who of several has done it. It resolves at once.
+    /// Records an `events.k8s.io` event with an action and the reporting instance. Resolves
+    /// immediately.
     pub async fn act(self, api: &Api, action: &str, instance: &str) {
         let mut event = self.common(api, "events.k8s.io/v1");
         let now_us = api.kernel.wall_us();
@@ -93,7 +94,7 @@ impl<'a> Event<'a> {
         api.events.add(api, event);
     }
 
-    /// What both forms have.
+    /// The fields common to both event APIs.
     fn common(&self, api: &Api, version: &str) -> Value {
         let nanos = api.kernel.wall_us() * 1_000 + api.kernel.random_u64() % 1_000;
         let nanos = api.events.moment(nanos);
@@ -101,7 +102,7 @@ impl<'a> Event<'a> {
             "" => "default",
             namespace => namespace,
         };
-        // Kubelets have one reason for two events.
+        // The kubelet uses `BackOff` both for image pulls (Normal) and for restarts (Warning).
         let is_pull = self.message.starts_with("Back-off pulling image");
         let is_warning =
             self.reason.starts_with("Failed") || WARNINGS.contains(&self.reason) && !is_pull;

@@ -1,7 +1,7 @@
-//! `/healthz` of a program that is no API server (`controller-manager/app/serve.go`): a port that says `ok` for as long
-//! as the program runs.
+//! `/healthz` for components other than the API server (`controller-manager/app/serve.go`). It
+//! returns `ok` while the program runs.
 //!
-//! It speaks no TLS, which the lab's clients put up with. Left out: metrics, and everything else that is served there.
+//! It uses plain HTTP, which the lab's clients accept. Left out: metrics and the other endpoints.
 
 use std::rc::Rc;
 
@@ -19,7 +19,7 @@ pub struct Health {
 }
 
 impl Health {
-    /// Begins to listen where the flags say, else at this port of all addresses. A program that cannot, ends.
+    /// Listens on the address in the flags, by default `port` on all interfaces. Exits on failure.
     pub async fn serve(process: &Process, flags: &Flags, port: u16) -> Result<Health, Exit> {
         let kernel = process.kernel.clone();
         let address = flags.get("bind-address").unwrap_or("0.0.0.0");

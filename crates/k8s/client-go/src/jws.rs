@@ -1,5 +1,5 @@
-//! The signature by which a new node knows that `cluster-info` is its cluster's (`cluster-bootstrap/token/jws`): HS256
-//! with a token's secret for a key, and without the text that is signed.
+//! The detached JWS with which a joining node verifies `cluster-info`
+//! (`cluster-bootstrap/token/jws`): HS256, keyed with a bootstrap token's secret.
 
 use proto::base64::encode;
 use serde_json::json;
@@ -8,7 +8,7 @@ use sha2::{Digest, Sha256};
 const LETTERS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 const BLOCK_BYTES: usize = 64;
 
-/// What the holder of a token says of a text.
+/// Signs `text` with a bootstrap token.
 pub fn sign(text: &str, id: &str, secret: &str) -> String {
     let head = json!({ "alg": "HS256", "kid": id }).to_string();
     let head = encode(LETTERS, head.as_bytes());
@@ -33,7 +33,7 @@ fn keyed(key: &[u8], text: &[u8]) -> Vec<u8> {
 mod tests {
     use super::*;
 
-    /// What the real ones make of the same.
+    /// The expected signatures are upstream's.
     #[test]
     fn signatures_are_the_real_ones() {
         let (text, head) = (
@@ -51,7 +51,7 @@ mod tests {
 
     /// RFC 4231, 4.7.
     #[test]
-    fn a_long_key_stands_for_its_digest() {
+    fn a_long_hmac_key_is_hashed_first() {
         let text = b"Test Using Larger Than Block-Size Key - Hash Key First";
         let start = [0x60, 0xe4, 0x31, 0x59, 0x1e, 0xe0, 0xb6, 0x7f];
         assert_eq!(keyed(&[0xaa; 131], text)[..8], start);

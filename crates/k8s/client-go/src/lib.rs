@@ -1,8 +1,8 @@
-//! How Kubernetes' own programs talk to the API server (`client-go`): requests and watches ([`Api`]), what is known of
-//! the objects of a kind ([`Store`]), events, the flags that they share, what a kubeconfig says ([`Config`]), and how
-//! `cluster-info` is signed ([`jws`]).
+//! The client library of the Kubernetes components, after `client-go`: requests and watches
+//! ([`Api`]), informer caches ([`Store`]), events, common flags, kubeconfigs ([`Config`]), and
+//! `cluster-info` signatures ([`jws`]).
 
-// An error is as large as an object of serde_json, which other crates of the same build decide.
+// `Status` holds a `serde_json::Value`, whose size depends on features that other crates enable.
 #![allow(clippy::result_large_err)]
 
 mod api;

@@ -1,8 +1,8 @@
-//! The connection to a server, and whether anybody is still there (`http2.Transport`'s health check).
+//! The connection to the API server and its health check (`http2.Transport`).
 //!
-//! A machine that is cut off says nothing, and a watch would wait for it for ever. So whoever has heard nothing for half
-//! a minute asks, and gives the connection up when nothing comes back. All that waited on it hears so, and the next
-//! request looks for a server anew.
+//! A partitioned server sends nothing, so a watch would wait for ever. The client pings after 30 s
+//! of silence and drops the connection if there is no reply. All pending requests then fail, and
+//! the next one reconnects.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -15,25 +15,25 @@ use posix::Kernel;
 
 use crate::program::within;
 
-/// How long a connection may take to come about.
+/// The dial timeout.
 const DIAL_US: u64 = 30_000_000;
-/// After so much silence the server is asked (`HTTP2_READ_IDLE_TIMEOUT_SECONDS`).
+/// The idle time before a ping (`HTTP2_READ_IDLE_TIMEOUT_SECONDS`).
 const IDLE_US: u64 = 30_000_000;
-/// And so long it may take to answer (`HTTP2_PING_TIMEOUT_SECONDS`).
+/// The ping timeout (`HTTP2_PING_TIMEOUT_SECONDS`).
 const PING_US: u64 = 15_000_000;
-/// What becomes of a request whose connection is given up.
+/// The error for requests on a dropped connection.
 pub(crate) const LOST: &str = "http2: client connection lost";
 
 pub(crate) struct Line {
     pub(crate) peer: Peer,
-    /// When something has come from the server.
+    /// When data was last received from the server.
     heard_us: Cell<u64>,
     last: Cell<u64>,
-    /// Those who wait for something on the connection. Whoever is not here any more waits in vain.
+    /// The pending reads. Removing an entry fails that read.
     waiting: RefCell<BTreeMap<u64, Waker>>,
 }
 
-/// Somebody waits until this is dropped.
+/// Unregisters a pending read when dropped.
 struct Waits<'l>(&'l Line, u64);
 
 impl Drop for Waits<'_> {
@@ -48,7 +48,7 @@ impl Line {
         Line { peer: peer.dialing_for(DIAL_US), heard_us: Cell::new(now_us), last, waiting }
     }
 
-    /// What comes from the server; None if the connection is lost before anything does.
+    /// Awaits a read from the server; `None` if the connection is lost first.
     pub(crate) async fn hear<T>(
         &self,
         kernel: &dyn Kernel,
@@ -75,7 +75,7 @@ impl Line {
         heard
     }
 
-    /// Looks whether the server is there, for as long as it is polled.
+    /// Runs the health check for as long as it is polled.
     pub(crate) async fn watch_over(self: Rc<Self>, kernel: Rc<dyn Kernel>) {
         loop {
             let quiet_us = self.heard_us.get() + IDLE_US;
@@ -86,7 +86,7 @@ impl Line {
             let ping = self.peer.ping(&*kernel);
             if let Some(ping) = ping
                 && within(&*kernel, PING_US, ping).await != Some(true)
-                // Something may have come all the same.
+                // Other data may have arrived during the ping.
                 && self.heard_us.get() < quiet_us
             {
                 self.give_up();

@@ -1,4 +1,4 @@
-//! What these programs share: flags, and a loop that looks again whenever something has changed.
+//! Helpers shared by the components: flags, background tasks, timeouts and informer startup.
 
 use std::pin::pin;
 use std::rc::Rc;
@@ -11,18 +11,18 @@ use crate::api::Api;
 use crate::kubeconfig::Config;
 use crate::store::Store;
 
-/// What a program was told, without the dashes.
+/// Flag names, without dashes, and their values.
 pub struct Flags(Vec<(String, String)>);
 
 impl Flags {
-    /// Those of a program that has read them itself.
+    /// For a program that parses its own command line.
     pub fn new(flags: &[(&str, &str)]) -> Flags {
         let given = flags.iter().filter(|(_, value)| !value.is_empty());
         Flags(given.map(|(name, value)| ((*name).into(), (*value).into())).collect())
     }
 
-    /// What a program was started with. An unknown flag ends it; known ones that end with a dash change nothing here,
-    /// which is said.
+    /// Parses the command line and exits on an unknown flag. Entries of `known` that end with a
+    /// dash are accepted with a notice that they have no effect.
     pub async fn read(process: &Process, known: &[&str]) -> Result<Flags, Exit> {
         let (mut flags, mut idle, words) = (Vec::new(), Vec::new(), process.texts());
         let mut words = words.iter();
@@ -53,8 +53,7 @@ impl Flags {
         self.0.iter().rev().find(|(own, _)| own == name).map(|(_, value)| value.as_str())
     }
 
-    /// Where the API server is, and who asks: what the kubeconfig says, and `--master`. One that does not hold
-    /// together ends the program.
+    /// The client configuration from `--kubeconfig` and `--master`. Exits if it is invalid.
     pub async fn server(&self, process: &Process) -> Result<Config, Exit> {
         let (file, master) = (self.get("kubeconfig"), self.get("master"));
         let config = Config::read(process, file.unwrap_or_default(), master.unwrap_or_default());
@@ -69,7 +68,7 @@ impl Flags {
     }
 }
 
-/// Work that goes on until this is dropped.
+/// Background tasks that are cancelled on drop.
 pub struct Running {
     kernel: Rc<dyn Kernel>,
     tasks: Vec<TaskId>,
@@ -91,7 +90,7 @@ impl Drop for Running {
     }
 }
 
-/// Stores that are followed until this is dropped.
+/// Keeps stores synced until it is dropped.
 pub struct Followed {
     _work: Running,
 }
@@ -104,7 +103,7 @@ impl Followed {
     }
 }
 
-/// What comes of it in that time, if anything does.
+/// Runs `work` with a timeout; `None` if it expires.
 pub async fn within<T>(
     kernel: &dyn Kernel,
     limit_us: u64,
@@ -118,7 +117,7 @@ pub async fn within<T>(
     .await
 }
 
-/// Resolves once all of them are known.
+/// Resolves once all stores have completed their initial list.
 pub async fn ready(bell: &Bell, stores: &[&Rc<Store>]) {
     while !stores.iter().all(|store| store.is_ready()) {
         bell.next().await;

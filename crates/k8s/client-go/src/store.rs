@@ -1,6 +1,7 @@
-//! What a program knows of the objects of a kind (`client-go/tools/cache`): a list, and a watch from there on.
+//! An informer cache for one kind (`client-go/tools/cache`): a list followed by a watch.
 //!
-//! What it writes itself it knows at once, so that it never does the same twice.
+//! The program's own writes enter the cache immediately, so a controller never repeats an action
+//! because of a stale read.
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,16 +18,17 @@ use crate::api::Api;
 
 /// Between two attempts to reach the server.
 const PAUSE_US: u64 = 200_000;
-/// A watch that hears nothing and ends sooner has not worked.
+/// A watch that ends sooner than this without any event counts as failed.
 const SHORT_US: u64 = 1_000_000;
 
 pub struct Store {
     pub resource: &'static Resource,
-    /// Of which objects it hears: `fieldSelector=…`, or nothing for all.
+    /// `fieldSelector=…`, or empty for all objects.
     selector: String,
     /// By namespace and name.
     objects: RefCell<BTreeMap<(String, String), Rc<Value>>>,
-    /// Uids of what is known to be deleted, also while older news is on its way; with the number of the list before.
+    /// The UIDs of deleted objects, so that delayed events cannot bring them back, each with the
+    /// list count at its deletion.
     gone: RefCell<BTreeMap<String, u64>>,
     lists: Cell<u64>,
     is_ready: Cell<bool>,
@@ -35,7 +37,7 @@ pub struct Store {
     bell: Rc<Bell>,
 }
 
-/// A text of an object's metadata.
+/// A string field of an object's metadata.
 pub fn meta<'v>(object: &'v Value, field: &str) -> &'v str {
     object["metadata"][field].as_str().unwrap_or_default()
 }
@@ -50,15 +52,15 @@ fn key(object: &Value) -> (String, String) {
 
 impl Store {
     /// # Panics
-    /// For a kind that there is not.
+    /// If the kind is unknown.
     pub fn new(api_version: &str, kind: &str, bell: &Rc<Bell>) -> Rc<Store> {
         Store::selected(api_version, kind, "", bell)
     }
 
-    /// Knows only objects with that field, as `spec.nodeName=node01`.
+    /// A store restricted by a field selector such as `spec.nodeName=node01`.
     ///
     /// # Panics
-    /// For a kind that there is not.
+    /// If the kind is unknown.
     pub fn selected(api_version: &str, kind: &str, field: &str, bell: &Rc<Bell>) -> Rc<Store> {
         let selector = match field {
             "" => String::new(),
@@ -76,7 +78,7 @@ impl Store {
         })
     }
 
-    /// How often an object has changed. Whoever has seen to all of them at that number has nothing to do until it grows.
+    /// A change counter. A controller that has reconciled everything can skip work until it grows.
     pub fn changes(&self) -> u64 {
         self.changes.get()
     }
@@ -103,9 +105,9 @@ impl Store {
         self.resource.path(meta(object, "namespace"), meta(object, "name"))
     }
 
-    /// The newest of an object that is known.
+    /// Caches an object, unless a newer version or its deletion is already known.
     pub fn keep(&self, mut object: Value) {
-        // A list says once what its items are.
+        // List items have no `kind` or `apiVersion`.
         if object["kind"].is_null() {
             object["apiVersion"] = self.resource.api_version().into();
             object["kind"] = self.resource.kind.as_str().into();
@@ -151,7 +153,7 @@ impl Store {
         })
     }
 
-    /// Writes the status, if it is another than the one that is known.
+    /// Writes the status if it differs from the cached one.
     pub async fn set_status(&self, api: &Api, object: &Value, status: Value) {
         if object["status"] == status {
             return;
@@ -165,7 +167,7 @@ impl Store {
 
     pub async fn delete(&self, api: &Api, object: &Value, options: &Value) {
         match api.delete(&self.path(object), options).await {
-            // What has a time to end or a finalizer is still there.
+            // An object with a grace period or finalizer still exists.
             Ok(left) if left["kind"] == self.resource.kind.as_str() => self.keep(left),
             Ok(_) => self.forget(object),
             Err(status) if status.code == 404 => self.forget(object),
@@ -175,8 +177,8 @@ impl Store {
 
     /// Lists and watches for as long as it is polled (`Reflector`).
     ///
-    /// Who loses the connection goes on from the last revision that was heard of. Where the server has a younger etcd
-    /// by then, that one is still to come, and nothing is heard until it has.
+    /// After a lost connection it resumes from the last revision seen. If etcd was restored to an
+    /// older revision meanwhile, the watch receives nothing until etcd catches up.
     pub async fn follow(self: Rc<Self>, api: Rc<Api>) {
         let path = self.resource.path("", "");
         let listed_at = match self.selector.as_str() {
@@ -190,11 +192,11 @@ impl Store {
             if let Ok(mut list) = api.get(&listed_at).await {
                 let listed = revision(&list);
                 if listed < seen {
-                    // Etcd has gone back in time, and what was newer is no more.
+                    // etcd's revision went backwards, so the cached objects are invalid.
                     self.objects.borrow_mut().clear();
                 }
                 seen = listed;
-                // What was gone before and is there is back: from a snapshot, say.
+                // Objects deleted before this list may exist again, for example after a restore.
                 self.gone.borrow_mut().retain(|_, at| *at >= number);
                 let items = match list.get_mut("items").map(Value::take) {
                     Some(Value::Array(items)) => items,
@@ -215,8 +217,8 @@ impl Store {
         }
     }
 
-    /// Hears what happens after a revision, and moves it on. In the end it tells whether another watch may go on from
-    /// there; if not, only a list helps.
+    /// Watches from `seen` and advances it. Returns whether the watch can be resumed; if not, a
+    /// relist is needed.
     async fn watch(&self, api: &Api, path: &str, seen: &mut u64) -> bool {
         let began_us = api.kernel.now_us();
         let mut query = format!("watch=1&allowWatchBookmarks=true&resourceVersion={seen}");
@@ -227,7 +229,7 @@ impl Store {
         match stream.next().await {
             Ok(head) if Response::decode(head.clone()).is_ok_and(|head| head.status == 200) => {}
             Err(CallResult::Refused | CallResult::ConnectionLost) => return true,
-            // That connection was with a server which is no more.
+            // The connection belonged to a server process that has exited.
             Err(CallResult::Reply(Err(status))) if status == closed() => {
                 api.forget();
                 return true;
@@ -246,7 +248,7 @@ impl Store {
                 match event["type"].as_str() {
                     Some("ADDED" | "MODIFIED") => self.keep(object),
                     Some("DELETED") => self.forget(&object),
-                    // Only the revision is news.
+                    // Only advances the revision.
                     Some("BOOKMARK") => {}
                     _ => return false,
                 }
@@ -254,7 +256,7 @@ impl Store {
                 has_heard = true;
             }
         }
-        // One that ends at once is no use to go on with.
+        // Relist after a watch that ended immediately.
         has_heard || api.kernel.now_us() >= began_us + SHORT_US
     }
 }

@@ -1,8 +1,8 @@
-//! The service accounts of the controllers themselves (`controller-manager/pkg/clientbuilder`).
+//! Creates the controllers' service accounts (`controller-manager/pkg/clientbuilder`).
 //!
-//! With `--use-service-account-credentials` each controller asks as somebody of its own, and his account is made before
-//! the controller starts. All controllers of a real program have one, also those that nobody plays here. An account that
-//! is deleted is back as soon as it is missed.
+//! With `--use-service-account-credentials` each controller uses its own account, created before it
+//! starts. Accounts exist for all upstream controllers, including those that the lab lacks. A
+//! deleted account is recreated.
 
 use std::task::Poll;
 
@@ -52,11 +52,11 @@ const ACCOUNTS: [&str; 35] = [
     "validatingadmissionpolicy-status-controller",
     "volumeattributesclass-protection-controller",
 ];
-/// Those of controllers that only work where `--controllers` names them, with that name.
+/// Controllers that run only if `--controllers` names them, with their accounts.
 const ON_DEMAND: [(&str, &str); 2] =
     [("bootstrapsigner", "bootstrap-signer"), ("tokencleaner", "token-cleaner")];
 
-/// Which the flags ask for.
+/// The accounts that the flags require.
 pub(crate) fn wanted(flags: &Flags) -> Vec<&'static str> {
     if flags.get("use-service-account-credentials") != Some("true") {
         return Vec::new();
@@ -67,7 +67,7 @@ pub(crate) fn wanted(flags: &Flags) -> Vec<&'static str> {
     ACCOUNTS.into_iter().chain(more).collect()
 }
 
-/// Makes those that are missing, all at once. This is done by the program itself.
+/// Creates the missing accounts concurrently, using the controller manager's own identity.
 pub(crate) async fn tend(api: &Api, stores: &Stores) {
     let is_missing = |name: &&&str| stores.accounts.get(NAMESPACE, name).is_none();
     let missing: Vec<Value> =

@@ -1,5 +1,5 @@
-//! What a controller could not do stands in the log, and is tried again after a pause that doubles
-//! (`client-go/util/workqueue`). Meanwhile it goes on with other objects.
+//! Logs failed reconciles and retries them with exponential backoff per object
+//! (`client-go/util/workqueue`). Other objects are not held up.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -9,7 +9,7 @@ use client_go::{Api, meta};
 use golang::klog;
 use posix::Process;
 
-/// After the first failure, and at most.
+/// The initial and maximum backoff.
 const PAUSE_US: u64 = 5_000;
 const PAUSE_MAX_US: u64 = 1_000_000_000;
 
@@ -25,7 +25,7 @@ struct Failed {
     until_us: u64,
 }
 
-/// Before the next attempt, after so many failures in a row.
+/// The backoff after this many consecutive failures.
 fn pause_us(times: u32) -> u64 {
     let doubled = 1_u64.checked_shl(times.saturating_sub(1)).unwrap_or(u64::MAX);
     PAUSE_US.saturating_mul(doubled).min(PAUSE_MAX_US)
@@ -36,7 +36,8 @@ impl Attempts {
         Attempts { process: process.clone(), failed: RefCell::default() }
     }
 
-    /// Does a controller's work on an object, unless it has to pause. It has failed if the server has refused anything.
+    /// Reconciles an object unless it is in backoff. An error from the API server counts as a
+    /// failure.
     pub(crate) async fn at<T>(
         &self,
         api: &Api,
@@ -51,7 +52,7 @@ impl Attempts {
         self.try_at(api, by, object, work).await;
     }
 
-    /// The same for work that can fail by itself.
+    /// Like `at`, for work that can also return an error itself.
     pub(crate) async fn try_at(
         &self,
         api: &Api,
@@ -59,14 +60,14 @@ impl Attempts {
         object: &Value,
         work: impl Future<Output = Result<(), String>>,
     ) {
-        // One that is still to be made has no uid.
+        // An object that has not been created yet has no UID.
         let [uid, name] = ["uid", "name"].map(|field| meta(object, field));
         let key = (by, if uid.is_empty() { name } else { uid }.to_string());
         let known = self.failed.borrow().get(&key).copied();
         if known.is_some_and(|it| api.kernel.now_us() < it.until_us) {
             return;
         }
-        // Something else may have been refused before.
+        // Discard any error left by earlier work.
         api.refusal();
         let done = work.await;
         let Some(why) = done.err().or_else(|| api.refusal().map(|status| status.message)) else {
@@ -81,7 +82,7 @@ impl Attempts {
 
     fn postpone(&self, key: (&'static str, String), times: u32, now_us: u64) {
         let mut failed = self.failed.borrow_mut();
-        // Objects that are no more are not asked for again.
+        // Drop entries that were never retried, such as those of deleted objects.
         failed.retain(|_, it| now_us < it.until_us + PAUSE_MAX_US);
         failed.insert(key, Failed { times, until_us: now_us + pause_us(times) });
     }
@@ -95,7 +96,7 @@ impl Attempts {
         let text = format!("\"Unhandled Error\"{why}{}", klog::value("logger", by));
         let (wall_us, pid) = (self.process.kernel.wall_us(), self.process.proc.pid);
         let place = concat!("attempts.rs:", line!());
-        // Nobody may be left to read it.
+        // stderr may be closed.
         let _ = self.process.err(klog::line(wall_us, pid, 'E', place, &text)).await;
     }
 }
@@ -105,7 +106,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pauses_double_up_to_a_quarter_of_an_hour() {
+    fn backoff_doubles_up_to_1000_seconds() {
         let pauses = [1, 2, 3, 18, 19, 64, 65, u32::MAX].map(pause_us);
         let longest = PAUSE_MAX_US;
         assert_eq!(

@@ -1,7 +1,7 @@
-//! Requests for certificates: those of new nodes are granted, and what is granted is signed
-//! (`pkg/controller/certificates/approver`, `signer`).
+//! Approves the CSRs of nodes and signs approved CSRs (`pkg/controller/certificates/approver`,
+//! `signer`).
 //!
-//! Only clients' certificates are signed here. Left out: other signers, and taking old requests away.
+//! Only client certificates are signed. Left out: other signers, and cleaning up old CSRs.
 
 use std::rc::Rc;
 
@@ -19,12 +19,12 @@ const OF_NODES: &str = "kubernetes.io/kube-apiserver-client-kubelet";
 const OF_CLIENTS: &str = "kubernetes.io/kube-apiserver-client";
 /// `--cluster-signing-duration`.
 const YEAR_S: i64 = 365 * 24 * 3_600;
-/// Who may ask on behalf of a new node: whoever has a token, or may do all.
+/// Groups that may request a certificate for a new node: bootstrap token holders and admins.
 const MAY_JOIN: [&str; 3] = ["system:bootstrappers", "system:masters", "kubeadm:cluster-admins"];
-/// A clock may be a little slow.
+/// Allows for clock skew.
 const BACKDATE_S: i64 = 300;
 
-/// What signs, if the program was given it.
+/// The signing CA, if the flags provide one.
 pub(crate) struct Authority {
     certificate: Certificate,
     key: PrivateKey,
@@ -78,7 +78,7 @@ fn parsed(request: &Value) -> Option<Request> {
     Request::parse(&block.bytes).ok()
 }
 
-/// A node that joins, or one that asks for itself.
+/// Whether a CSR is from a joining node, or from a node renewing its own certificate.
 fn is_of_a_node(request: &Value) -> bool {
     let spec = &request["spec"];
     let Some(wanted) =

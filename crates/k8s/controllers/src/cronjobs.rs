@@ -1,7 +1,7 @@
-//! Cron jobs: a job whenever its time has come (`pkg/controller/cronjob`).
+//! The CronJob controller (`pkg/controller/cronjob`).
 //!
-//! Nothing happens at the very moment: the controller looks every few seconds. Left out: time zones other than UTC, which
-//! are refused by name.
+//! It polls every few seconds, so jobs start slightly late. Left out: time zones other than UTC,
+//! which are reported as unsupported.
 
 use std::rc::Rc;
 
@@ -83,7 +83,7 @@ fn moment(at_s: i64) -> String {
     stamp(u64::try_from(at_s).unwrap_or(0) * 1_000_000)
 }
 
-/// The last time that has come since the last job, if any has.
+/// The most recent scheduled time since the last job, if any.
 fn due(cron: &Value, status: &Value, now_s: i64) -> Result<Option<i64>, String> {
     let spec = &cron["spec"];
     let zone = spec["timeZone"].as_str().unwrap_or("Etc/UTC");
@@ -106,7 +106,7 @@ fn due(cron: &Value, status: &Value, now_s: i64) -> Result<Option<i64>, String> 
     Ok(due)
 }
 
-/// Makes the job of that moment, unless another one is in its way.
+/// Creates the job for a scheduled time, subject to the concurrency policy.
 async fn begin(
     api: &Api,
     stores: &Stores,
@@ -149,7 +149,7 @@ async fn begin(
             record(api, cron, NAME, "SuccessfulCreate", &text).await;
             Some(job)
         }
-        // It was made before, and nobody has noted it.
+        // It was created earlier but not recorded in the status.
         Err(status) if status.code == 409 => api.get(&stores.jobs.path(&job)).await.ok(),
         Err(status) => {
             let text = format!("Error creating job: {}", status.message);
@@ -165,7 +165,7 @@ async fn end(api: &Api, stores: &Stores, cron: &Value, job: &Value) {
     record(api, cron, NAME, "SuccessfulDelete", &text).await;
 }
 
-/// Keeps as many finished jobs as it is told, the youngest ones.
+/// Deletes the oldest finished jobs beyond the history limits.
 async fn forget(api: &Api, stores: &Stores, cron: &Value, own: &[&Rc<Value>]) {
     for (is_good, field) in
         [(true, "successfulJobsHistoryLimit"), (false, "failedJobsHistoryLimit")]

@@ -1,6 +1,7 @@
-//! Daemon sets: a pod for each node that takes it (`pkg/controller/daemon`).
+//! The DaemonSet controller (`pkg/controller/daemon`): one pod for each eligible node.
 //!
-//! Each pod names its node, and the scheduler binds it there. A changed template replaces one pod after the other.
+//! Each pod selects its node by affinity, and the scheduler binds it. A template change replaces
+//! the pods one at a time.
 
 use std::rc::Rc;
 
@@ -16,9 +17,9 @@ use crate::replicasets::{is_active, is_owned, is_ready};
 use crate::revisions::{HASH, revise};
 
 const NAME: &str = "daemonset-controller";
-/// Its service account is called otherwise.
+/// Its service account has a different name.
 const AGENT: &str = "daemon-set-controller";
-/// What keeps no daemon away: keys and effects of taints.
+/// The keys and effects of the taints that daemon pods always tolerate.
 const TOLERATED: [(&str, &str); 6] = [
     ("node.kubernetes.io/not-ready", "NoExecute"),
     ("node.kubernetes.io/unreachable", "NoExecute"),

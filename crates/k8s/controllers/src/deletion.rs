@@ -1,5 +1,5 @@
-//! The end of a namespace: all that is in it goes first, and meanwhile it tells what is left
-//! (`pkg/controller/namespace/deletion`).
+//! Namespace deletion (`pkg/controller/namespace/deletion`): deletes the contents first, and
+//! reports the remaining objects in conditions.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +12,7 @@ use crate::manager::Stores;
 
 const DEFINITIONS: &str = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
 
-/// Conditions of a namespace that goes: type, reason and message when there is nothing to say.
+/// The conditions of a terminating namespace: type, and the reason and message on success.
 const CONDITIONS: [(&str, &str, &str); 5] = [
     (
         "NamespaceDeletionDiscoveryFailure",
@@ -37,21 +37,21 @@ const CONDITIONS: [(&str, &str, &str); 5] = [
     ),
 ];
 
-/// What is still there after everything was told to go.
+/// The content that remains after a deletion pass.
 #[derive(Default)]
 struct Left {
     /// How many of each resource, such as `deployments.apps`.
     objects: BTreeMap<String, usize>,
     /// How many objects wait for each finalizer.
     finalizers: BTreeMap<String, usize>,
-    /// What the server has refused to tell or to delete.
+    /// Errors from list and delete requests.
     failures: Vec<String>,
 }
 
-/// Deletes all that is in it; once nothing is left, the namespace goes too.
+/// Deletes a namespace's contents, and finalizes it once it is empty.
 pub(crate) async fn empty(api: &Api, stores: &Stores, name: &str) {
     delete_all(api, name).await;
-    // Some of it may need time to end.
+    // A second pass finds objects that are still terminating.
     let left = delete_all(api, name).await;
     let Some(namespace) = stores.namespaces.get("", name) else { return };
     let mut status = namespace["status"].clone();
@@ -84,7 +84,7 @@ async fn delete_all(api: &Api, name: &str) -> Left {
         let path = resource.path(name, "");
         let items = match api.get(&path).await {
             Ok(list) => list["items"].as_array().cloned().unwrap_or_default(),
-            // Its definition has gone meanwhile.
+            // Its CRD has been deleted meanwhile.
             Err(status) if status.code == 404 => continue,
             Err(status) => {
                 left.failures.push(status.message);
@@ -151,7 +151,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_namespace_tells_what_keeps_it() {
+    fn conditions_report_content_that_blocks_deletion() {
         let mut left = Left::default();
         let told = |left: &Left| -> Vec<String> {
             let conditions = conditions(left, &Value::Null, "now");

@@ -1,6 +1,9 @@
-//! Deployments: a replica set for each template, and the way from one to the next (`pkg/controller/deployment`).
+//! The Deployment controller, after Kubernetes' `pkg/controller/deployment`.
 //!
-//! The hash in a replica set's name is the lab's own: the real one is taken over Go's memory layout.
+//! Keeps one ReplicaSet per pod template and moves replicas from old sets to the newest, within
+//! `maxSurge` and `maxUnavailable`.
+//!
+//! The `pod-template-hash` differs from upstream's, which hashes a dump of Go structs.
 
 use client_go::{Api, meta, record};
 use std::rc::Rc;
@@ -18,7 +21,7 @@ const REVISION: &str = "deployment.kubernetes.io/revision";
 const DESIRED: &str = "deployment.kubernetes.io/desired-replicas";
 const MOST: &str = "deployment.kubernetes.io/max-replicas";
 pub(crate) const HASH: &str = "pod-template-hash";
-/// Letters that say nothing, as digits of the hash.
+/// The hash alphabet. It has no vowels, to avoid forming words.
 const LETTERS: &[u8] = b"bcdfghjklmnpqrstvwxz2456789";
 
 pub(crate) async fn tend(api: &Api, stores: &Stores) {
@@ -35,7 +38,7 @@ pub(crate) fn count(value: &Value) -> u64 {
     value.as_u64().unwrap_or(0)
 }
 
-/// FNV-1a over the template, in letters.
+/// The FNV-1a hash of the template, encoded with `LETTERS`.
 pub(crate) fn hash(template: &Value) -> String {
     let mut template = template.clone();
     if let Some(labels) = template["metadata"]["labels"].as_object_mut() {
@@ -49,7 +52,7 @@ pub(crate) fn hash(template: &Value) -> String {
         .collect()
 }
 
-/// A number, or a share of all: `25%`.
+/// Resolves a number or a percentage such as `25%`.
 pub(crate) fn share(value: &Value, of: u64, rounds_up: bool) -> u64 {
     let percent = value
         .as_str()
@@ -85,13 +88,14 @@ async fn roll(api: &Api, stores: &Stores, deployment: &Value) {
             share(&rolling["maxUnavailable"], wanted, false),
         ),
     };
-    // Neither of both would be no way at all.
+    // If maxSurge and maxUnavailable are both 0 the rollout could never progress, so allow one
+    // unavailable pod.
     let lacking = if surge == 0 { lacking.max(1) } else { lacking };
     let others = || sets.iter().filter(|set| !is_new(set));
     let total: u64 = sets.iter().map(|set| count(&set["spec"]["replicas"])).sum();
     let old: u64 = others().map(|set| count(&set["spec"]["replicas"])).sum();
     let most = wanted + surge;
-    // One step at a time, each with news of what has come of the last one.
+    // Take one step per reconcile, so that each sees the result of the last.
     let mut has_begun = false;
     let has_changed = match sets.iter().find(is_new) {
         None if spec["paused"] == true => false,
@@ -124,8 +128,8 @@ async fn roll(api: &Api, stores: &Stores, deployment: &Value) {
     tell(api, stores, deployment, &hash, false).await;
 }
 
-/// How many each older set keeps, as far as `least` stay available (`reconcileOldReplicaSets`). What is not ready goes
-/// first, but never more than the new set may still lack.
+/// The new sizes of the old sets, keeping `least` pods available (`reconcileOldReplicaSets`).
+/// Unready pods are removed first, within a budget that allows for the new set's unavailable pods.
 fn give_way<'s>(sets: &'s [Rc<Value>], hash: &str, least: u64) -> Vec<(&'s Rc<Value>, u64)> {
     let replicas = |set: &Rc<Value>| count(&set["spec"]["replicas"]);
     let available = |set: &Rc<Value>| count(&set["status"]["availableReplicas"]);
@@ -158,7 +162,7 @@ pub(crate) fn own_sets(stores: &Stores, deployment: &Value) -> Vec<Rc<Value>> {
     all.filter(|set| is_owned(set, deployment)).collect()
 }
 
-/// Whether there is a set for the template now.
+/// Creates the ReplicaSet for the template. Returns whether it now exists.
 async fn create(
     api: &Api,
     stores: &Stores,
@@ -200,7 +204,7 @@ async fn create(
     true
 }
 
-/// The deployment tells which revision it has come to.
+/// Sets the Deployment's revision annotation.
 async fn number(api: &Api, stores: &Stores, deployment: &Value, revision: u64) {
     let known = stores.deployments.get(meta(deployment, "namespace"), meta(deployment, "name"));
     let Some(known) =
@@ -213,7 +217,7 @@ async fn number(api: &Api, stores: &Stores, deployment: &Value, revision: u64) {
     stores.deployments.replace(api, &next).await;
 }
 
-/// Whether there are more or fewer now.
+/// Scales a ReplicaSet. Returns whether its size changed.
 async fn scale(
     api: &Api,
     stores: &Stores,
@@ -246,14 +250,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn shares_are_rounded_as_they_help() {
+    fn percentages_round_up_or_down_as_requested() {
         assert_eq!(share(&json!("25%"), 3, true), 1);
         assert_eq!(share(&json!("25%"), 3, false), 0);
         assert_eq!(share(&json!(2), 3, false), 2);
     }
 
     #[test]
-    fn old_sets_give_way_as_far_as_enough_is_available() {
+    fn old_sets_scale_down_while_enough_pods_are_available() {
         let set = |hash: &str, replicas: u64, available: u64| {
             Rc::new(json!({
                 "metadata": { "name": hash, "creationTimestamp": hash },
@@ -269,7 +273,7 @@ mod tests {
             ];
             give_way(&sets, "c", least).into_iter().map(|(_, replicas)| replicas).collect()
         };
-        // Scaled from two to four a moment ago: one that is not ready may go.
+        // Just scaled from two to four: one unready pod may be removed.
         assert_eq!(kept([(4, 2), (0, 0)], (1, 0), 3), [3]);
         assert!(kept([(3, 3), (0, 0)], (2, 0), 3).is_empty());
         assert_eq!(kept([(3, 3), (0, 0)], (2, 2), 3), [1]);

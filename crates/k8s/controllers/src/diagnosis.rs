@@ -1,24 +1,24 @@
-//! Why no node takes a pod, in the words of `FailedScheduling` (`framework.FitError`, `defaultpreemption`).
+//! Builds the `FailedScheduling` message (`framework.FitError`, `defaultpreemption`).
 //!
-//! Left out: preemption itself. Where it would make room, the message says `not in this lab`.
+//! Left out: preemption itself. Where it would help, the message contains `not in this lab`.
 
 use apimachinery::Value;
 
 use crate::filters::refusal;
 use crate::noderesources::insufficient;
 
-/// What the nodes that were asked have against one pod.
+/// The reasons why nodes rejected one pod.
 #[derive(Default)]
 pub(crate) struct Diagnosis {
     nodes: usize,
     reasons: Vec<String>,
-    /// Why it would not help to send less important pods away.
+    /// Why preempting lower-priority pods would not help.
     after_preemption: Vec<String>,
     has_victims: bool,
 }
 
 impl Diagnosis {
-    /// Whether a node takes the pod beside those that are there. If not, it notes why.
+    /// Whether the pod fits on a node with the pods in `there`. If not, records why.
     pub(crate) fn fits(&mut self, node: &Value, there: &[&Value], pod: &Value) -> bool {
         let reasons = |beside: &[&Value]| match refusal(node, pod) {
             Some(why) => vec![why.into()],
@@ -77,7 +77,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_message_says_what_preemption_would_do() {
+    fn the_message_includes_the_preemption_result() {
         let pod = |cpu: &str, priority: i64| json!({"spec": {"priority": priority, "containers": [{"resources": {"requests": {"cpu": cpu}}}]}});
         let ready = json!({"type": "Ready", "status": "True"});
         let node = json!({"status": {"allocatable": {"cpu": "2"}, "conditions": [ready]}});

@@ -1,8 +1,9 @@
-//! Who of several works: the holder of a lease in `kube-system` (`client-go/tools/leaderelection`).
+//! Leader election with a Lease in `kube-system` (`client-go/tools/leaderelection`).
 //!
-//! The lease is an object like any other, and two who want it meet in its `resourceVersion`. Nothing here asks etcd for
-//! a lock. A scheduler that is asked to end gives the lease back; a controller manager just ends, as 1.37's does unless
-//! `ControllerManagerReleaseLeaderElectionLockOnExit` is set, and the next one waits until the lease is over.
+//! The Lease is an ordinary object, and its `resourceVersion` resolves races between candidates.
+//! etcd's locks are not used. The scheduler releases the Lease on shutdown. The controller manager
+//! does not, as in 1.37 without `ControllerManagerReleaseLeaderElectionLockOnExit`, so its
+//! successor waits for the Lease to expire.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -18,37 +19,36 @@ use serde_json::json;
 const LEASE_S: u64 = 15;
 const RENEW_US: u64 = 10_000_000;
 const RETRY_US: u64 = 2_000_000;
-/// Who waits for it looks again after up to so much more, so that not all come at once.
+/// The maximum jitter added to a candidate's retry period.
 const JITTER_PERCENT: u64 = 120;
-/// No request may take longer, so that one without an answer does not cost the lease (`resourcelock`'s timeout).
+/// The request timeout, so that one hung request does not lose the lease (`resourcelock`).
 const REQUEST_US: u64 = RENEW_US / 2;
-/// How long a lease is good that nobody holds.
+/// The duration written to a released lease.
 const RELEASED_S: u64 = 1;
 const PATH: &str = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
 
-/// What a program is called, and how it says that another leads now.
+/// A component's names, and its log line for losing leadership.
 pub(crate) struct Candidate {
     pub(crate) name: &'static str,
     pub(crate) component: &'static str,
     pub(crate) lost_at: &'static str,
     pub(crate) lost: &'static str,
-    /// It gives the lease back (`ReleaseOnCancel`).
+    /// Whether it releases the lease on shutdown (`ReleaseOnCancel`).
     pub(crate) releases: bool,
 }
 
-/// A wish to lead.
+/// One process's part in an election.
 pub(crate) struct Election {
     api: Rc<Api>,
     candidate: Candidate,
     id: String,
-    /// The lease as it was last seen, and since when: clocks are not compared.
+    /// The last observed lease and the local time it was observed, so clock skew does not matter.
     seen: RefCell<(Value, u64)>,
 }
 
 impl Election {
-    /// For a program on a machine.
     pub(crate) fn new(process: &Process, api: &Rc<Api>, candidate: Candidate) -> Election {
-        // Two on one machine are not the same.
+        // The UUID distinguishes processes on the same machine.
         let uuid = apimachinery::uuid(process.kernel.random_u64(), process.kernel.random_u64());
         let id = format!("{}_{uuid}", process.host_name());
         Election { api: api.clone(), candidate, id, seen: RefCell::default() }
@@ -69,7 +69,8 @@ impl Election {
         Ok(())
     }
 
-    /// Works as long as the lease is renewed in time. Whoever has lost it, which None says, must end.
+    /// Runs `work` while renewing the lease. `None` means the lease was lost and the caller must
+    /// exit.
     pub(crate) async fn hold(
         &self,
         process: &Process,
@@ -86,21 +87,21 @@ impl Election {
                 return Ok(Some(status));
             }
         }
-        // The work has stopped before anybody hears of it.
+        // The work has been dropped before the loss is logged.
         let why = klog::value("err", "context deadline exceeded");
         let text = format!("\"Failed to renew lease\"{}{why}", self.lock());
         say(process, 'I', "leaderelection.go:304", &text).await?;
         Ok(None)
     }
 
-    /// Says that another leads now.
+    /// Logs the loss of leadership and returns exit status 1.
     pub(crate) async fn mourn(&self, process: &Process) -> ToolResult {
         let text = format!("\"{}\"", self.candidate.lost);
         say(process, 'E', self.candidate.lost_at, &text).await?;
         Ok(1)
     }
 
-    /// Gives the lease back, so that nobody has to wait for its end.
+    /// Releases the lease, so that the next candidate need not wait for it to expire.
     pub(crate) async fn release(&self, process: &Process) -> Result<(), Exit> {
         let is_mine = self.is_mine(&self.seen.borrow().0);
         if !is_mine || !self.candidate.releases {
@@ -129,7 +130,7 @@ impl Election {
             spec["acquireTime"] = now.clone().into();
             spec["renewTime"] = now.into();
             match self.write(&lease).await {
-                // It was renewed in this moment.
+                // A concurrent renewal changed it; retry.
                 Err(why) if why.code == 409 => {}
                 written => {
                     return written.map_err(|why| RELEASING.because(self.told("Put", &why)));
@@ -153,7 +154,7 @@ impl Election {
         }
     }
 
-    /// Tries it once, and gives up at that moment or when the server is silent for too long.
+    /// Makes one attempt, which ends at `until_us` or the request timeout.
     async fn take_until(&self, process: &Process, until_us: u64) -> Result<bool, Exit> {
         let until_us = until_us.min(self.api.kernel.now_us() + REQUEST_US);
         let taken = {
@@ -182,7 +183,7 @@ impl Election {
     /// Takes or renews it (`tryAcquireOrRenew`).
     async fn take(&self) -> Result<bool, Trouble> {
         let now = self.now();
-        // Whoever leads goes on from what he has written last, without a look at it.
+        // The leader first tries to update its last written version, without reading.
         let mut own = self.seen.borrow().0.clone();
         if self.is_mine(&own) && !self.is_free() {
             own["spec"]["renewTime"] = now.clone().into();
@@ -237,7 +238,7 @@ impl Election {
         Ok(())
     }
 
-    /// As leases write it.
+    /// The current time as a `MicroTime`.
     fn now(&self) -> String {
         let wall_us = self.api.kernel.wall_us();
         let second = posix::format_date(wall_us, "%Y-%m-%dT%H:%M:%S");
@@ -252,14 +253,14 @@ impl Election {
         lease["spec"]["holderIdentity"] == self.id.as_str()
     }
 
-    /// Nobody has renewed it for as long as it is good.
+    /// Whether the lease has gone unrenewed for its whole duration.
     fn is_free(&self) -> bool {
         let (lease, since_us) = &*self.seen.borrow();
         let patience_s = lease["spec"]["leaseDurationSeconds"].as_u64().unwrap_or(LEASE_S);
         self.api.kernel.now_us() >= since_us + patience_s * 1_000_000
     }
 
-    /// For whoever looks at the lease's events.
+    /// Records a `LeaderElection` event on the lease.
     async fn record(&self, what: &str) {
         let lease = self.seen.borrow().0.clone();
         let message = format!("{} {what}", self.id);
@@ -272,14 +273,14 @@ impl Election {
     }
 
     fn told(&self, verb: &str, why: &Status) -> String {
-        // Who has never been reached has not said anything.
+        // Connection errors are formatted like those of Go's HTTP client.
         match why.reason == "ServiceUnavailable" {
             true => self.asking(verb, &why.message),
             false => why.message.clone(),
         }
     }
 
-    /// An error of a request, as Go's client tells it.
+    /// A request error in the format of Go's HTTP client.
     fn asking(&self, verb: &str, why: &str) -> String {
         let name = if verb == "Post" { String::new() } else { format!("/{}", self.candidate.name) };
         let url = self.api.url(&format!("{PATH}{name}?timeout={}s", REQUEST_US / 1_000_000));
@@ -287,7 +288,7 @@ impl Election {
     }
 }
 
-/// Where the log says what could not be done, and why.
+/// The source location, message and cause of a logged error.
 type Trouble = (&'static str, &'static str, String);
 
 struct Doing(&'static str, &'static str);

@@ -1,5 +1,5 @@
-//! Endpoints: where a service's pods can be reached (`pkg/controller/endpoint`). Their newer form are slices
-//! ([`crate::endpointslices`]).
+//! The Endpoints controller (`pkg/controller/endpoint`). See [`crate::endpointslices`] for the
+//! newer API.
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -15,11 +15,12 @@ use crate::manager::Stores;
 use crate::replicasets::{is_active, is_ready};
 
 const NAME: &str = "endpoint-controller";
-/// What some programs have for a lock is nobody's endpoints.
+/// Marks an Endpoints object that is a leader election lock and has no service.
 const LOCK: &str = "control-plane.alpha.kubernetes.io/leader";
 
-/// Namespaces and names of services that there are or were: their endpoints go with them. Before the first look these
-/// are all that have endpoints, since a service may have gone while nobody led.
+/// The services seen, by namespace and name, so that their Endpoints are deleted with them.
+/// Initially taken from all Endpoints, since a service may have been deleted while there was no
+/// leader.
 #[derive(Default)]
 pub(crate) struct Served(RefCell<Option<BTreeSet<(String, String)>>>);
 
@@ -32,7 +33,7 @@ pub(crate) async fn tend(api: &Api, stores: &Stores) {
     endpointslices::tend(api, stores).await;
 }
 
-/// Others have their endpoints from elsewhere.
+/// The endpoints of a service without a selector are managed externally.
 pub(crate) fn has_selector(service: &Value) -> bool {
     service["spec"]["selector"].as_object().is_some_and(|selector| !selector.is_empty())
 }
@@ -59,7 +60,7 @@ async fn publish(api: &Api, stores: &Stores, service: &Value) {
         if ports.is_empty() && has_ports {
             continue;
         }
-        // Here only a port with a name has one.
+        // Endpoints omit an empty port name.
         for port in ports.iter_mut().filter_map(Value::as_object_mut) {
             port.retain(|_, value| value != "");
         }
@@ -80,7 +81,7 @@ async fn publish(api: &Api, stores: &Stores, service: &Value) {
     }
 }
 
-/// Endpoints go with their service.
+/// Deletes the Endpoints of deleted services.
 async fn remove(api: &Api, stores: &Stores) {
     let names = |all: Vec<Rc<Value>>| -> BTreeSet<(String, String)> {
         let name = |it: &Rc<Value>| (meta(it, "namespace").into(), meta(it, "name").into());
@@ -95,7 +96,7 @@ async fn remove(api: &Api, stores: &Stores) {
     for (namespace, name) in known.difference(&there) {
         let Some(endpoints) = stores.endpoints.get(namespace, name) else { continue };
         let work = async {
-            // News of a service may be late.
+            // The service cache may be stale, so ask the server.
             let service = api.get(&stores.services.resource.path(namespace, name)).await;
             if service.is_err_and(|status| status.code == 404) {
                 stores.endpoints.delete(api, &endpoints, &json!({})).await;
@@ -111,14 +112,14 @@ pub(crate) fn target(pod: &Value) -> Value {
     json!({ "kind": "Pod", "name": meta(pod, "name"), "namespace": meta(pod, "namespace"), "uid": meta(pod, "uid") })
 }
 
-/// Pods that take a service's requests at the same ports.
+/// Ready pods that serve a service on the same ports.
 pub(crate) struct Reached {
-    /// Each with its name, be it empty.
+    /// Each has a name, which may be empty.
     pub(crate) ports: Vec<Value>,
     pub(crate) pods: Vec<Rc<Value>>,
 }
 
-/// The pods that take requests, by name. What a port's name stands for may be another number in each.
+/// A service's ready pods, grouped by ports, since a named port may differ between pods.
 pub(crate) fn reached(stores: &Stores, service: &Value) -> Vec<Reached> {
     let labels = json!({ "matchLabels": service["spec"]["selector"] });
     let Ok(selector) = Selector::of(&labels) else { return Vec::new() };
@@ -150,7 +151,8 @@ fn ports(service: &Value, pod: &Value) -> Vec<Value> {
     all.filter_map(port).collect()
 }
 
-/// At which port a pod takes what is sent to one of a service; none if its containers know no such name (`FindPort`).
+/// Resolves a service port's target on a pod; `None` if no container has the named port
+/// (`FindPort`).
 fn number(port: &Value, pod: &Value) -> Option<u64> {
     let Some(name) = port["targetPort"].as_str() else {
         return port["targetPort"].as_u64().or_else(|| port["port"].as_u64());

@@ -1,8 +1,7 @@
-//! Slices of endpoints: what [`crate::endpoints`] tells, in the form that proxies read (`pkg/controller/endpointslice`,
-//! `endpointslice/reconciler`).
+//! The EndpointSlice controller (`pkg/controller/endpointslice`, `endpointslice/reconciler`): the
+//! data of [`crate::endpoints`] in the form that proxies read.
 //!
-//! A slice has the pods that take requests at the same ports. Left out: more than one for these, which begins with a
-//! hundred pods.
+//! A slice holds the pods that serve the same ports. Left out: splitting slices at 100 endpoints.
 
 use std::rc::Rc;
 
@@ -45,7 +44,7 @@ async fn publish(api: &Api, stores: &Stores, service: &Value) {
     let reached = reached(stores, service).into_iter();
     let mut wanted: Vec<Contents> =
         reached.map(|it| (it.ports, it.pods.iter().map(endpoint).collect())).collect();
-    // One without anything shows that somebody has looked.
+    // An empty placeholder slice shows that the service has been reconciled.
     if wanted.is_empty() {
         wanted.push(Contents::default());
     }
@@ -57,7 +56,7 @@ async fn publish(api: &Api, stores: &Stores, service: &Value) {
             && slice["metadata"]["deletionTimestamp"].is_null()
     };
     let mut there: Vec<Rc<Value>> = stores.slices.all().into_iter().filter(is_own).collect();
-    // A slice stays with its ports as long as somebody has them.
+    // Reuse the slice that already has these ports.
     let mut changes = Vec::new();
     wanted.retain(|contents| {
         let Some(at) = there.iter().position(|slice| list(slice, "ports") == contents.0) else {

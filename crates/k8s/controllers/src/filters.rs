@@ -1,5 +1,5 @@
-//! Whether a pod may be on a node, room aside: the scheduler's plugins `NodeUnschedulable`, `TaintToleration` and
-//! `NodeAffinity`, which daemon sets ask too.
+//! The scheduler's filters other than resources: `NodeUnschedulable`, `TaintToleration` and
+//! `NodeAffinity`. The DaemonSet controller also uses them.
 
 use apimachinery::Value;
 use serde_json::json;

@@ -1,15 +1,15 @@
-//! Those who work on Kubernetes' objects: `kube-controller-manager` and `kube-scheduler`.
+//! `kube-controller-manager` and `kube-scheduler`.
 //!
-//! Neither knows etcd. Each watches the API server ([`client_go::Store`]), compares what is with what is wanted, and writes
-//! the difference; whoever is late sees the newest state and goes on from there. Of several only one works, the holder of
-//! a lease ([`election`]). Controllers: deployments, replica sets, daemon sets, stateful sets, jobs and cron jobs,
-//! endpoints and their slices, nodes with their networks and taints, namespaces, service accounts, cluster roles that are
-//! made of others, certificates of nodes, the signatures of `cluster-info`, tokens whose time is over, and the collection
-//! of what has lost its owner or its node.
+//! Neither talks to etcd. Each watches the API server ([`client_go::Store`]) and reconciles the
+//! actual state with the desired state, always from the latest state it has seen. Only the leader
+//! is active ([`election`]). The controllers cover Deployments, ReplicaSets, DaemonSets,
+//! StatefulSets, Jobs, CronJobs, Endpoints and EndpointSlices, node lifecycle, pod CIDRs and
+//! taints, namespaces, service accounts, ClusterRole aggregation, node certificates, `cluster-info`
+//! signatures, expired bootstrap tokens, and garbage collection of dependents and orphaned pods.
 //!
-//! Left out: other controllers, resources, and what a scheduler prefers.
+//! Left out: other controllers, resources other than CPU and memory, and scheduling preferences.
 
-// An error is as large as an object of serde_json, which other crates of the same build decide.
+// `Status` holds a `serde_json::Value`, whose size depends on features that other crates enable.
 #![allow(clippy::result_large_err)]
 
 mod accounts;
@@ -46,7 +46,7 @@ mod tokens;
 
 use posix::Program;
 
-/// A program of this room.
+/// Looks up one of this crate's programs by name.
 pub fn find(name: &str) -> Option<Program> {
     match name {
         "kube-controller-manager" => Some(|process| Box::pin(manager::run(process))),

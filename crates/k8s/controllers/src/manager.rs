@@ -1,5 +1,5 @@
-//! `kube-controller-manager`: each of its controllers looks again whenever anything has changed, and none waits for
-//! another.
+//! `kube-controller-manager`. Its controllers run concurrently, and each reconciles again whenever
+//! any watched object changes.
 
 use std::rc::Rc;
 use std::task::Poll;
@@ -16,13 +16,13 @@ use crate::{
     tokens,
 };
 
-/// What the controllers look at.
+/// The informer caches and the controllers' in-memory state.
 pub(crate) struct Stores {
     pub(crate) accounts: Rc<Store>,
     pub(crate) cronjobs: Rc<Store>,
     pub(crate) daemonsets: Rc<Store>,
     pub(crate) deployments: Rc<Store>,
-    /// Which drivers of volumes each node has.
+    /// CSINode objects.
     pub(crate) drivers: Rc<Store>,
     pub(crate) endpoints: Rc<Store>,
     pub(crate) jobs: Rc<Store>,
@@ -43,9 +43,9 @@ pub(crate) struct Stores {
 }
 
 const NAME: &str = "kube-controller-manager";
-/// Where it tells that it lives.
+/// The health check port.
 const PORT: u16 = 10257;
-/// Those that end with a dash change nothing here.
+/// Flags that end with a dash have no effect here.
 const FLAGS: &[&str] = &[
     "allocate-node-cidrs",
     "authentication-kubeconfig-",
@@ -68,7 +68,7 @@ const FLAGS: &[&str] = &[
     "service-cluster-ip-range",
     "use-service-account-credentials",
 ];
-/// Silence is noticed by looking.
+/// The resync period, which detects timeouts such as expired node leases.
 const LOOK_US: u64 = 5_000_000;
 
 pub(crate) async fn run(process: Process) -> ToolResult {
@@ -97,7 +97,7 @@ pub(crate) async fn run(process: Process) -> ToolResult {
 /// The controllers themselves, which never end.
 async fn control(process: &Process, flags: &Flags, api: Rc<Api>) -> ToolResult {
     let bell = Rc::new(Bell::default());
-    // One is renewed every other second, which is news to nobody: silence is noticed by looking.
+    // Lease renewals are too frequent to trigger reconciles. The resync detects expired leases.
     let quiet = Rc::new(Bell::default());
     let stores = Stores {
         accounts: Store::new("v1", "ServiceAccount", &bell),
@@ -172,19 +172,19 @@ async fn control(process: &Process, flags: &Flags, api: Rc<Api>) -> ToolResult {
     std::future::pending().await
 }
 
-/// What all controllers have.
+/// The context shared by all controllers.
 struct Site {
     api: Rc<Api>,
     bell: Rc<Bell>,
     stores: Stores,
-    /// Whom pods are to trust.
+    /// The root CA certificate published to pods.
     authority: String,
     signer: Option<Authority>,
-    /// A node may be silent for so long.
+    /// The node monitor grace period.
     grace_s: i64,
 }
 
-/// Does all that is to be done as things are.
+/// Runs one reconcile pass.
 type Controller = fn(&Site) -> LocalFuture<'_, ()>;
 
 const CONTROLLERS: [Controller; 18] = [
@@ -209,7 +209,7 @@ const CONTROLLERS: [Controller; 18] = [
 ];
 
 impl Site {
-    /// Lets a controller look again and again.
+    /// Runs a controller's reconcile loop.
     async fn run(self: Rc<Self>, controller: Controller) {
         loop {
             let before = self.bell.rings();
@@ -218,7 +218,7 @@ impl Site {
         }
     }
 
-    /// Resolves once something has changed since the bell has rung so often, or it is time to look.
+    /// Resolves on the first change after ring count `before`, or at the next resync.
     async fn change(&self, before: u64) {
         let clock = self.api.kernel.clock();
         let mut changed = std::pin::pin!(self.bell.after(before));

@@ -1,4 +1,4 @@
-//! What the controllers remember from one look to the next, beside the objects. Whoever leads after them begins anew.
+//! The controllers' in-memory state between reconciles. A new leader starts without it.
 
 use std::cell::Cell;
 
@@ -17,7 +17,7 @@ pub(crate) struct Memory {
     pub(crate) attempts: Attempts,
     /// The service accounts that controllers are to have.
     pub(crate) accounts: Vec<&'static str>,
-    /// Up to which change of the cluster roles all have what they are made of.
+    /// The ClusterRole change count up to which aggregation is complete.
     pub(crate) gathered: Cell<u64>,
     pub(crate) networks: Networks,
     pub(crate) orphans: Orphans,
@@ -26,7 +26,7 @@ pub(crate) struct Memory {
 }
 
 impl Memory {
-    /// As the flags want it. What they say wrong ends the program.
+    /// Builds the state from the flags. Exits if they are invalid.
     pub(crate) async fn new(process: &Process, flags: &Flags) -> Result<Memory, Exit> {
         let networks = match nodeipam::Networks::read(flags) {
             Ok(networks) => networks,

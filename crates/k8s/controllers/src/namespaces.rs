@@ -1,5 +1,5 @@
-//! Namespaces: what is in each from the start (`pkg/controller/serviceaccount`, `certificates/rootcacertpublisher`).
-//! One that is deleted is emptied by [`crate::deletion`].
+//! Creates the default objects in each namespace (`pkg/controller/serviceaccount`,
+//! `certificates/rootcacertpublisher`). A deleted namespace is emptied by [`crate::deletion`].
 
 use std::task::Poll;
 
@@ -17,7 +17,7 @@ const PUBLISHER: &str = "root-ca-cert-publisher";
 const AUTHORITY: &str = "/etc/kubernetes/pki/ca.crt";
 const AUTHORITY_MAP: &str = "kube-root-ca.crt";
 
-/// Empties those that are on their way out, all at once.
+/// Empties all terminating namespaces concurrently.
 pub(crate) async fn tend(api: &Api, stores: &Stores) {
     let mut left: Vec<LocalFuture<'_, ()>> = Vec::new();
     for namespace in stores.namespaces.all().into_iter().filter(|it| is_ending(it)) {
@@ -38,7 +38,7 @@ fn is_ending(namespace: &Value) -> bool {
     !namespace["metadata"]["deletionTimestamp"].is_null()
 }
 
-/// Each has an account for pods that name none.
+/// Creates the `default` service account in each namespace.
 pub(crate) async fn add_accounts(api: &Api, stores: &Stores) {
     let api = api.by(ACCOUNTANT);
     for namespace in stores.namespaces.all().into_iter().filter(|it| !is_ending(it)) {
@@ -53,7 +53,7 @@ pub(crate) async fn add_accounts(api: &Api, stores: &Stores) {
     }
 }
 
-/// Each tells its pods whom to trust.
+/// Publishes the root CA certificate in each namespace.
 pub(crate) async fn publish(api: &Api, stores: &Stores, authority: &str) {
     let api = api.by(PUBLISHER);
     for namespace in stores.namespaces.all().into_iter().filter(|it| !is_ending(it)) {
@@ -76,7 +76,7 @@ pub(crate) async fn publish(api: &Api, stores: &Stores, authority: &str) {
     }
 }
 
-/// The authority's certificate, if there is one.
+/// The root CA certificate, or an empty string.
 pub(crate) fn authority(files: &dyn posix::Files, path: Option<&str>) -> String {
     let bytes = files.read(path.unwrap_or(AUTHORITY).as_bytes()).unwrap_or_default();
     String::from_utf8_lossy(&bytes).into_owned()

@@ -1,6 +1,6 @@
-//! Each node gets a part of the pods' network, where `--allocate-node-cidrs` asks for it (`pkg/controller/nodeipam`).
+//! Allocates a pod CIDR to each node, with `--allocate-node-cidrs` (`pkg/controller/nodeipam`).
 //!
-//! Left out: parts of another size than `/24` and `/64`.
+//! Left out: node mask sizes other than `/24` and `/64`.
 
 use std::cell::Cell;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
@@ -12,14 +12,14 @@ use serde_json::json;
 use crate::manager::Stores;
 
 const NAME: &str = "node-ipam-controller";
-/// It has no service account of its own.
+/// It shares the node controller's service account.
 const ACCOUNT: &str = "node-controller";
 const FULL: &str =
     "CIDR allocation failed; there are no remaining CIDRs left to allocate in the accepted range";
-/// A network may have 65536 parts.
+/// A cluster CIDR may have at most 65536 node subnets.
 const PARTS_BITS: u32 = 16;
 
-/// Addresses that begin alike.
+/// A CIDR block.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Block {
     first: u128,
@@ -48,12 +48,12 @@ impl Block {
         if self.is_v4 { 32 } else { 128 }
     }
 
-    /// Of a node's part.
+    /// The prefix length of a node's subnet.
     fn part_prefix(self) -> u32 {
         if self.is_v4 { 24 } else { 64 }
     }
 
-    /// The bits in which its addresses differ.
+    /// The host mask.
     fn rest(self) -> u128 {
         let free = self.bits() - self.prefix;
         1_u128.checked_shl(free).map_or(u128::MAX, |size| size - 1)
@@ -72,7 +72,7 @@ impl Block {
     }
 }
 
-/// A network of pods, and which of its parts is looked at next: one that was given back is not used at once.
+/// A cluster CIDR and the next subnet to try, so that a released one is not reused at once.
 #[derive(Debug)]
 struct Network {
     all: Block,
@@ -80,7 +80,7 @@ struct Network {
 }
 
 impl Network {
-    /// A part of it that meets none of those.
+    /// Allocates a subnet that overlaps none of `taken`.
     fn part(&self, taken: &[Block]) -> Option<Block> {
         let prefix = self.all.part_prefix();
         let count = 1_u128 << prefix.checked_sub(self.all.prefix)?;
@@ -98,7 +98,7 @@ impl Network {
     }
 }
 
-/// The networks of the pods, one for each family of addresses, and those of services, which no node may have.
+/// The cluster CIDRs, one per address family, and the service CIDRs, which are never allocated.
 #[derive(Debug, Default)]
 pub(crate) struct Networks {
     pods: Vec<Network>,
@@ -176,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn nodes_get_one_part_after_the_other() {
+    fn subnets_are_allocated_in_order() {
         let networks = networks("10.244.0.0/22,fd00:1::/48", "10.244.1.128/25").expect("good");
         let mut taken = networks.services.clone();
         let mut next = |of: usize| {
@@ -185,13 +185,13 @@ mod tests {
             Some(part.text())
         };
         assert_eq!(next(0).as_deref(), Some("10.244.0.0/24"));
-        // Services are in the second.
+        // The second subnet overlaps the service CIDR.
         assert_eq!(next(0).as_deref(), Some("10.244.2.0/24"));
         assert_eq!(next(1).as_deref(), Some("fd00:1::/64"));
         assert_eq!(next(1).as_deref(), Some("fd00:1:0:1::/64"));
         assert_eq!(next(0).as_deref(), Some("10.244.3.0/24"));
         assert_eq!(next(0), None);
-        // What is given back comes last.
+        // Allocation wraps around to released subnets.
         taken = vec![Block::parse("10.244.3.0/24").expect("good")];
         assert_eq!(
             networks.pods[0].part(&taken).map(Block::text).as_deref(),
@@ -204,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn wrong_networks_are_named() {
+    fn invalid_cidrs_are_reported() {
         for text in ["10.244.0.0", "10.244.0.0/33", "x/8", "10.244.0.0/-1"] {
             let why = networks(text, "").expect_err("it is wrong");
             assert_eq!(why, format!("invalid CIDR address: {text}"));

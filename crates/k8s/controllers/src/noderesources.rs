@@ -1,6 +1,7 @@
-//! Whether a node has room for what a pod requests (`pkg/scheduler/framework/plugins/noderesources`).
+//! Checks a pod's requests against a node's allocatable resources
+//! (`pkg/scheduler/framework/plugins/noderesources`).
 //!
-//! Left out: all but processors and memory, a pod's own requests and overhead, and preemption.
+//! Left out: resources other than CPU and memory, pod-level requests and overhead, and preemption.
 
 use apimachinery::Value;
 use apimachinery::kinds::quantity;
@@ -20,7 +21,7 @@ pub(crate) fn insufficient(node: &Value, there: &[&Value], pod: &Value) -> Vec<S
     ["cpu", "memory"].into_iter().filter(lacks).map(|it| format!("Insufficient {it}")).collect()
 }
 
-/// The most that it needs at one time: init containers run one after the other, and sidecars stay.
+/// The pod's peak request: init containers run one at a time, and sidecars keep running.
 fn requested_nanos(pod: &Value, resource: &str) -> i128 {
     let (mut running, mut most) = (0_i128, 0);
     for list in ["initContainers", "containers"] {

@@ -1,7 +1,8 @@
-//! Nodes that say nothing any more (`pkg/controller/nodelifecycle`).
+//! The node lifecycle controller (`pkg/controller/nodelifecycle`).
 //!
-//! A node lives as long as its lease is renewed. Taints tell the scheduler, and [`crate::tainteviction`], which sends
-//! pods away after their time. Left out: zones, and slower eviction when many nodes fail at once.
+//! A node is healthy while its Lease is renewed. Otherwise it is tainted, so the scheduler avoids
+//! it and [`crate::tainteviction`] evicts its pods once their tolerations expire. Left out: zones,
+//! and slower eviction when many nodes fail at once.
 
 use std::rc::Rc;
 
@@ -14,20 +15,20 @@ use crate::manager::Stores;
 
 const NAME: &str = "node-controller";
 const GREETER: &str = "ttl-controller";
-/// `--node-monitor-grace-period`, where nobody has set it.
+/// The default `--node-monitor-grace-period`.
 pub(crate) const GRACE: &str = "50s";
 /// `--node-startup-grace-period`.
 const STARTUP_GRACE_S: i64 = 60;
 pub(crate) const NOT_READY: &str = "node.kubernetes.io/not-ready";
 const UNREACHABLE: &str = "node.kubernetes.io/unreachable";
-/// How many seconds its kubelet may go on with a secret that it knows (`pkg/controller/ttl`): none in a small cluster.
+/// How many seconds a kubelet may cache secrets (`pkg/controller/ttl`): 0 in a small cluster.
 const TTL: &str = "node.alpha.kubernetes.io/ttl";
 
 pub(crate) fn now_s(api: &Api) -> i64 {
     i64::try_from(api.kernel.wall_us() / 1_000_000).unwrap_or(i64::MAX)
 }
 
-/// A node that has said nothing for longer than `grace_s` is given up.
+/// Marks nodes unreachable whose Lease has not been renewed for `grace_s`.
 pub(crate) async fn tend(program: &Api, stores: &Stores, grace_s: i64) {
     let (api, greeter) = (program.by(NAME), program.by(GREETER));
     for node in stores.nodes.all() {
@@ -42,7 +43,7 @@ pub(crate) async fn tend(program: &Api, stores: &Stores, grace_s: i64) {
 async fn judge(api: &Api, stores: &Stores, node: &Rc<Value>, grace_s: i64) {
     let lease = stores.leases.get("kube-node-lease", meta(node, "name"));
     let renewed = lease.as_ref().and_then(|it| parse_time(it["spec"]["renewTime"].as_str()?));
-    // A node without a lease has just come.
+    // A node without a Lease has only just registered.
     let is_silent = renewed.is_some_and(|at| now_s(api) - at > grace_s);
     if is_silent {
         give_up(api, stores, node).await;
@@ -51,7 +52,7 @@ async fn judge(api: &Api, stores: &Stores, node: &Rc<Value>, grace_s: i64) {
     taint(api, stores, &node).await;
 }
 
-/// Nobody has looked after it yet.
+/// Annotates a new node and records its registration.
 async fn welcome(greeter: &Api, api: &Api, stores: &Stores, node: &Value) {
     let patch = json!({ "metadata": { "annotations": { TTL: "0" } } });
     if let Ok(node) = greeter.merge(&stores.nodes.path(node), &patch).await {
@@ -68,7 +69,7 @@ fn ready(node: &Value) -> &str {
     ready.and_then(|it| it["status"].as_str()).unwrap_or("Unknown")
 }
 
-/// Nobody knows how it is.
+/// Sets a node's conditions to `Unknown` and marks its pods not ready.
 async fn give_up(api: &Api, stores: &Stores, node: &Value) {
     if ready(node) == "Unknown" {
         return;
@@ -97,7 +98,7 @@ async fn give_up(api: &Api, stores: &Stores, node: &Value) {
     }
 }
 
-/// Says in taints what its condition says.
+/// Syncs a node's taints with its `Ready` condition.
 async fn taint(api: &Api, stores: &Stores, node: &Value) {
     let is_starting = node["status"]["conditions"].is_null()
         && parse_time(meta(node, "creationTimestamp"))

@@ -1,4 +1,5 @@
-//! What has lost its owner goes too (`pkg/controller/garbagecollector`).
+//! The garbage collector, which deletes objects whose owners are gone
+//! (`pkg/controller/garbagecollector`).
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -12,11 +13,11 @@ use crate::manager::Stores;
 use crate::replicasets::is_owned;
 
 const NAME: &str = "generic-garbage-collector";
-/// What an owner waits for that is deleted before or without its dependents.
+/// The finalizers for foreground and orphaning deletion.
 const FOREGROUND: &str = "foregroundDeletion";
 const ORPHAN: &str = "orphan";
 
-/// Objects that others belong to.
+/// The stores of kinds that can be owners.
 fn owners(stores: &Stores) -> [&Rc<Store>; 9] {
     [
         &stores.cronjobs,
@@ -31,7 +32,7 @@ fn owners(stores: &Stores) -> [&Rc<Store>; 9] {
     ]
 }
 
-/// Objects that belong to others.
+/// The stores of kinds that can be dependents.
 fn owned(stores: &Stores) -> [&Rc<Store>; 8] {
     [
         &stores.replicasets,
@@ -87,7 +88,7 @@ pub(crate) async fn tend(api: &Api, stores: &Stores) {
     }
 }
 
-/// Asks the server for owners of which nothing is known: news of them may be late.
+/// Confirms with the server that the owners are gone, since the caches may be stale.
 async fn all_are_gone(api: &Api, namespace: &str, owners: &[Value]) -> bool {
     for owner in owners {
         let text = |field: &str| owner[field].as_str().unwrap_or_default();
@@ -103,7 +104,7 @@ async fn all_are_gone(api: &Api, namespace: &str, owners: &[Value]) -> bool {
     true
 }
 
-/// Does for an owner on its way out what its finalizers ask for.
+/// Handles the foreground or orphan finalizer of a terminating owner.
 async fn release(api: &Api, stores: &Stores, store: &Store, owner: &Value) {
     let finalizers = owner["metadata"]["finalizers"].as_array().cloned().unwrap_or_default();
     let (foreground, orphan) =

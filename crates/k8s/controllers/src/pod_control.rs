@@ -1,4 +1,4 @@
-//! Pods that a controller makes and ends for an object of its own (`pkg/controller/controller_utils.go`).
+//! Creates and deletes pods on behalf of their owner (`pkg/controller/controller_utils.go`).
 
 use apimachinery::Value;
 use client_go::{Api, Store, meta, record};
@@ -6,7 +6,7 @@ use serde_json::json;
 
 use crate::replicasets::owner;
 
-/// A pod as its owner's template wants it, with a name that the server ends.
+/// A pod from its owner's template, with a `generateName`.
 pub(crate) fn pod(of: &Value) -> Value {
     let template = &of["spec"]["template"];
     let mut pod = json!({
@@ -19,7 +19,7 @@ pub(crate) fn pod(of: &Value) -> Value {
     pod
 }
 
-/// Whether the pod was made; its owner's events say so, or why not.
+/// Creates a pod and records an event on its owner. Returns whether it succeeded.
 pub(crate) async fn start(api: &Api, pods: &Store, owner: &Value, by: &str, pod: &Value) -> bool {
     let made = api.create(&pods.resource.path(meta(owner, "namespace"), ""), pod).await;
     match made {

@@ -1,7 +1,7 @@
-//! Pods that nobody brings to their end any more (`pkg/controller/podgc`): their node is gone, or out of service, or
-//! they never had one.
+//! Deletes pods that no kubelet will clean up (`pkg/controller/podgc`): their node is gone or out
+//! of service, or they were never scheduled.
 //!
-//! Left out: taking pods away that have ended, once there are 12500.
+//! Left out: deleting terminated pods once there are 12500.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -15,13 +15,13 @@ use crate::replicasets::is_ready;
 use crate::tainteviction::disrupt;
 
 const NAME: &str = "pod-garbage-collector";
-/// Between two looks.
+/// The interval between passes.
 const PERIOD_US: u64 = 20_000_000;
-/// A node may be late: it is gone when it was missed for so long, and the server does not know it either.
+/// How long a node must be missing from the cache before the server is asked to confirm it is gone.
 const QUARANTINE_US: u64 = 40_000_000;
 const OUT_OF_SERVICE: &str = "node.kubernetes.io/out-of-service";
 
-/// Nodes of pods that are not there, and since when.
+/// Missing nodes that pods refer to, and since when.
 #[derive(Default)]
 pub(crate) struct Orphans {
     missed: RefCell<BTreeMap<String, u64>>,
@@ -29,7 +29,7 @@ pub(crate) struct Orphans {
 }
 
 impl Orphans {
-    /// Those that are missed for long enough.
+    /// The nodes that have been missing for the whole quarantine.
     fn overdue(&self, stores: &Stores, now_us: u64) -> Vec<String> {
         let pods = stores.pods.all();
         let names = pods.iter().filter_map(|pod| pod["spec"]["nodeName"].as_str());
@@ -78,7 +78,7 @@ fn is_out_of_service(stores: &Stores, node: &str) -> bool {
     })
 }
 
-/// At once: there is no kubelet that would say when its containers have ended.
+/// Force-deletes a pod, since no kubelet will confirm that its containers have stopped.
 async fn end(api: &Api, stores: &Stores, pod: &Value, why: Option<(&str, &str)>) {
     let has_ended = pod["status"]["phase"] == "Succeeded" || pod["status"]["phase"] == "Failed";
     if has_ended || disrupt(api, stores, pod, why, Some("Failed")).await {

@@ -1,7 +1,7 @@
-//! What a deployment tells of itself: how many pods it has, and how its rollout goes (`deployment/progress.go`).
+//! A Deployment's status: replica counts and rollout conditions (`deployment/progress.go`).
 //!
-//! A rollout that has not moved for `progressDeadlineSeconds` has failed, and goes on all the same. Nothing happens at
-//! that moment: the controller notices it since it looks every few seconds.
+//! A rollout without progress for `progressDeadlineSeconds` is marked as failed but continues. The
+//! controller detects this on its periodic resync.
 
 use apimachinery::Value;
 use apimachinery::age::parse_time;
@@ -15,7 +15,7 @@ const PROGRESSING: &str = "Progressing";
 const ROLLED_OUT: &str = "NewReplicaSetAvailable";
 const PAUSED: &str = "DeploymentPaused";
 const TIMED_OUT: &str = "ProgressDeadlineExceeded";
-/// Who does not care how long it takes says so.
+/// This value disables the deadline.
 const NO_DEADLINE_S: u64 = i32::MAX as u64;
 
 /// A condition without its times.
@@ -27,7 +27,7 @@ struct Condition {
     message: String,
 }
 
-/// `has_begun` says that the newest template has got its replica set a moment ago.
+/// Updates the status. `has_begun` means that the newest template's ReplicaSet was just created.
 pub(crate) async fn tell(
     api: &Api,
     stores: &Stores,
@@ -85,7 +85,7 @@ fn deadline_s(deployment: &Value) -> Option<u64> {
     deployment["spec"]["progressDeadlineSeconds"].as_u64().filter(|it| *it != NO_DEADLINE_S)
 }
 
-/// Whether anything has come nearer to what is wanted (`DeploymentProgressing`).
+/// Whether the rollout has made progress (`DeploymentProgressing`).
 fn has_moved(old: &Value, new: &Value) -> bool {
     let outdated = |status: &Value| {
         count(&status["replicas"]).saturating_sub(count(&status["updatedReplicas"]))
@@ -95,7 +95,7 @@ fn has_moved(old: &Value, new: &Value) -> bool {
         || ["updatedReplicas", "readyReplicas", "availableReplicas"].iter().any(has_more)
 }
 
-/// What there is to say of a rollout, if there is anything new (`syncRolloutStatus`, `checkPausedConditions`).
+/// The new `Progressing` condition, if it changes (`syncRolloutStatus`, `checkPausedConditions`).
 fn progress(
     deployment: &Value,
     status: &Value,
@@ -118,13 +118,13 @@ fn progress(
         return say("True", "NewReplicaSetCreated", format!("Created new replica set {name:?}"));
     }
     if deployment["spec"]["paused"] == true {
-        // That it had failed before is not forgotten.
+        // Pausing does not overwrite an exceeded deadline.
         let is_news = ![PAUSED, TIMED_OUT].contains(&reason);
         return is_news.then(|| say("Unknown", PAUSED, "Deployment is paused".into()))?;
     }
     let wanted = deployment["spec"]["replicas"].as_u64().unwrap_or(1);
     let is = |field: &str, number: u64| count(&status[field]) == number;
-    // Whoever is scaled has not to be rolled out anew.
+    // Scaling a completed Deployment does not start a new rollout.
     if reason == ROLLED_OUT && is("replicas", count(&status["updatedReplicas"])) {
         return None;
     }
@@ -147,8 +147,8 @@ fn progress(
     is_late.then(|| say("False", TIMED_OUT, of_set("has timed out progressing")))?
 }
 
-/// Says how it is in one respect. What has changed stands last (`util.SetDeploymentCondition`); that something moves is
-/// news each time.
+/// Sets a condition, moving it to the end if it changed (`util.SetDeploymentCondition`).
+/// `ReplicaSetUpdated` always refreshes its update time.
 fn set(conditions: &mut Vec<Value>, condition: Condition, now: &str) {
     let Condition { kind, status, reason, message } = condition;
     let mut since = Value::from(now);
@@ -172,7 +172,7 @@ fn set(conditions: &mut Vec<Value>, condition: Condition, now: &str) {
 mod tests {
     use super::*;
 
-    /// At ten minutes past the first moment of 1970.
+    /// Ten minutes after the Unix epoch.
     const LATE_US: u64 = 600_000_000;
 
     fn deployment(reason: &str, replicas: u64, updated: u64) -> Value {
@@ -207,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_rolled_out_does_not_fail_later() {
+    fn a_completed_rollout_does_not_time_out_later() {
         let done = deployment(ROLLED_OUT, 2, 2);
         assert_eq!(reason(&done, &done["status"], LATE_US * 2), None);
         // One of its pods is gone.

@@ -1,4 +1,4 @@
-//! Replica sets: as many pods as are wanted (`pkg/controller/replicaset`).
+//! The ReplicaSet controller (`pkg/controller/replicaset`).
 
 use client_go::{Api, meta};
 use std::rc::Rc;
@@ -12,7 +12,7 @@ use crate::pod_control;
 
 const NAME: &str = "replicaset-controller";
 
-/// The reference by which an object belongs to another.
+/// The `ownerReferences` that make `of` an object's controller.
 pub(crate) fn owner(of: &Value) -> Value {
     json!([{
         "apiVersion": of["apiVersion"],
@@ -35,12 +35,12 @@ pub(crate) fn is_ready(pod: &Value) -> bool {
     conditions.clone().any(|it| it["type"] == "Ready" && it["status"] == "True")
 }
 
-/// For better or worse.
+/// Whether a pod has succeeded or failed.
 pub(crate) fn has_ended(pod: &Value) -> bool {
     ["Succeeded", "Failed"].iter().any(|phase| pod["status"]["phase"] == *phase)
 }
 
-/// It counts: it neither ends nor has ended.
+/// Whether a pod is neither terminating nor terminated.
 pub(crate) fn is_active(pod: &Value) -> bool {
     pod["metadata"]["deletionTimestamp"].is_null() && !has_ended(pod)
 }
@@ -73,7 +73,7 @@ async fn fill(api: &Api, stores: &Stores, set: &Value) {
             break;
         }
     }
-    // Those go first that are not ready yet, then the youngest.
+    // Delete unready pods first, then the youngest.
     active.sort_by_key(|pod| {
         (is_ready(pod), std::cmp::Reverse(meta(pod, "creationTimestamp").to_string()))
     });

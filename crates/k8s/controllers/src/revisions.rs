@@ -1,4 +1,4 @@
-//! The templates that a set has had, for whoever wants to go back (`pkg/controller/history`).
+//! ControllerRevisions: the template history of a set, for rollbacks (`pkg/controller/history`).
 
 use apimachinery::Value;
 use client_go::{Api, meta};
@@ -7,7 +7,7 @@ use serde_json::json;
 use crate::manager::Stores;
 use crate::replicasets::{is_owned, owner};
 
-/// What tells revisions and their pods apart.
+/// The label that identifies the revision of a pod or ControllerRevision.
 pub(crate) const HASH: &str = "controller-revision-hash";
 
 /// Makes the set's template, with that hash, the newest of its revisions.

@@ -1,4 +1,4 @@
-//! Cluster roles that are made of others: whatever carries the label adds its rules
+//! ClusterRole aggregation: a role gets the rules of all roles that its selectors match
 //! (`pkg/controller/clusterroleaggregation`).
 
 use apimachinery::Value;
@@ -42,7 +42,7 @@ async fn apply(api: &Api, stores: &Stores, role: &Value, rules: Vec<Value>) {
     }
 }
 
-/// The rules of all that a role is made of, by their names, each rule once.
+/// The rules of all selected roles in name order, without duplicates.
 fn gathered(role: &Value, stores: &Stores) -> Vec<Value> {
     let selectors = role["aggregationRule"]["clusterRoleSelectors"].as_array();
     let mut rules: Vec<Value> = Vec::new();

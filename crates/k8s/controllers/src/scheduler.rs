@@ -1,6 +1,7 @@
-//! `kube-scheduler`: a node for each pod that has none (`pkg/scheduler`).
+//! `kube-scheduler`: binds each unscheduled pod to a node (`pkg/scheduler`).
 //!
-//! Of the nodes that take a pod (readiness, taints, `nodeSelector`, room), the one with the fewest pods gets it.
+//! Among the nodes that pass the filters (readiness, taints, `nodeSelector`, resources), it picks
+//! the one with the fewest pods of the same owner, then the fewest pods overall.
 
 use client_go::{Api, Event, Flags, Followed, Health, Store, meta, ready, stamp, within};
 use std::rc::Rc;
@@ -16,11 +17,11 @@ use crate::election::{Candidate, Election, say};
 use crate::replicasets::is_active;
 
 const NAME: &str = "default-scheduler";
-/// Where it tells that it lives.
+/// The health check port.
 const PORT: u16 = 10259;
-/// Between two attempts for a pod that the server has not let go to its node.
+/// The delay before a failed binding is retried.
 const RETRY_US: u64 = 1_000_000;
-/// Those that end with a dash change nothing here.
+/// Flags that end with a dash have no effect here.
 const FLAGS: &[&str] = &[
     "authentication-kubeconfig-",
     "authorization-kubeconfig-",
@@ -71,7 +72,7 @@ pub(crate) async fn run(process: Process) -> ToolResult {
     Ok(0)
 }
 
-/// What comes of some work; None if somebody asks the program to end before.
+/// Runs `work`; `None` if the process is signalled first.
 async fn unless_told<T>(process: &Process, work: impl Future<Output = T>) -> Option<T> {
     let (signals, mut work) = (process.proc.catch(), std::pin::pin!(work));
     std::future::poll_fn(|cx| match work.as_mut().poll(cx) {
@@ -81,7 +82,7 @@ async fn unless_told<T>(process: &Process, work: impl Future<Output = T>) -> Opt
     .await
 }
 
-/// It says no more that it lives.
+/// Stops the health endpoint.
 async fn close(process: &Process, health: Health) -> Result<(), Exit> {
     drop(health);
     let stopped = "\"[graceful-termination] secure server has stopped listening\"";
@@ -108,7 +109,7 @@ async fn schedule(api: Rc<Api>, instance: &str) -> ToolResult {
                 has_failed |= !place(&api, instance, &pods, &nodes, &pod).await;
             }
         }
-        // Nothing may ever change again by itself.
+        // Retry after a delay, since no further change may trigger a pass.
         match has_failed {
             true => drop(within(&*api.kernel, RETRY_US, bell.after(before)).await),
             false => bell.after(before).await,
@@ -116,11 +117,11 @@ async fn schedule(api: Rc<Api>, instance: &str) -> ToolResult {
     }
 }
 
-/// False if the server has not taken it, so that it is to be tried again.
+/// Schedules a pod. Returns false if the write failed and must be retried.
 async fn place(api: &Api, instance: &str, pods: &Store, nodes: &Store, pod: &Value) -> bool {
     let mut diagnosis = Diagnosis::default();
     let (mut fitting, mut others) = (Vec::new(), pods.all());
-    // One that is being deleted keeps its room until it has ended.
+    // A terminating pod holds its resources until it has stopped.
     others.retain(|pod| !matches!(pod["status"]["phase"].as_str(), Some("Succeeded" | "Failed")));
     for node in &nodes.all() {
         let name = meta(node, "name");
@@ -130,7 +131,7 @@ async fn place(api: &Api, instance: &str, pods: &Store, nodes: &Store, pod: &Val
             fitting.push(name.to_string());
         }
     }
-    // Pods of the same owner are spread first (`PodTopologySpread`'s defaults), and then all.
+    // Spread pods of the same owner first (`PodTopologySpread`'s defaults), then all pods.
     let owner = &pod["metadata"]["ownerReferences"][0]["uid"];
     let is_sibling = |other: &Value| {
         !owner.is_null() && other["metadata"]["ownerReferences"][0]["uid"] == *owner

@@ -1,5 +1,6 @@
-//! `cluster-info` tells new nodes whose cluster this is, signed for each token that may be used for that
-//! (`pkg/controller/bootstrap/bootstrapsigner.go`). This works only where `--controllers` names it, as kubeadm does.
+//! Signs `cluster-info` with each bootstrap token that allows signing, so that joining nodes can
+//! verify it (`pkg/controller/bootstrap/bootstrapsigner.go`). Runs only if `--controllers` names
+//! it, as kubeadm does.
 
 use client_go::{Api, jws};
 use serde_json::Map;
@@ -8,7 +9,7 @@ use crate::manager::Stores;
 use crate::tokens::{all, data, has_expired};
 
 pub(crate) const NAMES: [&str; 2] = ["bootstrapsigner", "bootstrap-signer-controller"];
-/// Before a token's id.
+/// The key prefix of a signature, followed by the token id.
 const SIGNATURE: &str = "jws-kubeconfig-";
 
 pub(crate) async fn tend(api: &Api, stores: &Stores) {

@@ -1,6 +1,8 @@
-//! Stateful sets: pods whose names stay, made and replaced one after the other (`pkg/controller/statefulset`).
+//! The StatefulSet controller (`pkg/controller/statefulset`): pods with stable names, created and
+//! replaced in order.
 //!
-//! Each pod gets the claims that it is to have, and they stay. Left out: taking claims away, which is refused by name.
+//! Each pod gets its PersistentVolumeClaims, which are retained. Left out: deleting claims, which
+//! is reported as unsupported.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -17,15 +19,15 @@ use crate::revisions::{HASH, revise};
 const NAME: &str = "statefulset-controller";
 const CLAIMS: &str = "/api/v1/namespaces";
 
-/// What a look goes by.
+/// The inputs of one reconcile.
 struct Look<'a> {
     api: &'a Api,
     stores: &'a Stores,
     set: &'a Value,
-    /// The revision that pods are to have, and the one that they had before.
+    /// The update revision and the current revision.
     update: String,
     current: String,
-    /// The number of the first pod, and how many there are to be.
+    /// The first ordinal and the number of replicas.
     first: u64,
     wanted: u64,
 }
@@ -65,7 +67,7 @@ fn leaves(pod: &Value) -> bool {
 }
 
 impl Look<'_> {
-    /// By their numbers.
+    /// The set's pods by ordinal.
     fn pods(&self) -> BTreeMap<u64, Rc<Value>> {
         let begins = format!("{}-", meta(self.set, "name"));
         let own = self.stores.pods.all().into_iter().filter(|pod| is_owned(pod, self.set));
@@ -77,7 +79,7 @@ impl Look<'_> {
         number >= self.first && number - self.first < self.wanted
     }
 
-    /// Does what comes next. In order, nothing follows before it is done.
+    /// Takes the next step. With ordered pod management, each step waits for the previous one.
     async fn step(&self) {
         let in_order = self.set["spec"]["podManagementPolicy"] != "Parallel";
         let pods = self.pods();
@@ -103,7 +105,7 @@ impl Look<'_> {
         self.replace(&pods).await;
     }
 
-    /// Ends pods with an older template, the last ones first, as many as may be missing.
+    /// Deletes outdated pods, highest ordinal first, within `maxUnavailable`.
     async fn replace(&self, pods: &BTreeMap<u64, Rc<Value>>) {
         let strategy = &self.set["spec"]["updateStrategy"];
         if strategy["type"] == "OnDelete" {
@@ -123,7 +125,7 @@ impl Look<'_> {
         }
     }
 
-    /// Which template a pod of that number gets, with its revision.
+    /// The template and revision for the pod with this ordinal.
     fn template(&self, number: u64) -> (Value, &str) {
         let rolling = &self.set["spec"]["updateStrategy"]["rollingUpdate"];
         let is_kept = number - self.first < rolling["partition"].as_u64().unwrap_or(0);
@@ -182,7 +184,7 @@ impl Look<'_> {
         }
     }
 
-    /// Makes the claim of a pod, unless it is there from before.
+    /// Creates a pod's claim unless it already exists.
     async fn claim(&self, template: &Value, name: &str, pod: &str) {
         let mut claim = template.clone();
         claim["apiVersion"] = "v1".into();

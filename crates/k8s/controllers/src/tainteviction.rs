@@ -1,4 +1,5 @@
-//! Pods leave a node whose taints they do not bear, or not for so long (`pkg/controller/tainteviction`).
+//! Evicts pods that do not tolerate their node's `NoExecute` taints, or whose toleration has
+//! expired (`pkg/controller/tainteviction`).
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,11 +11,11 @@ use serde_json::json;
 use crate::manager::Stores;
 
 const NAME: &str = "taint-eviction-controller";
-/// It has no service account of its own.
+/// It shares the node controller's service account.
 const ACCOUNT: &str = "node-controller";
 const REASON: &str = "TaintManagerEviction";
 
-/// Since when pods bear for a while what their nodes have, by uid.
+/// When each pod's time-limited toleration began, by UID.
 #[derive(Default)]
 pub(crate) struct Timers(RefCell<BTreeMap<String, u64>>);
 
@@ -45,7 +46,7 @@ pub(crate) async fn tend(program: &Api, stores: &Stores) {
     }
 }
 
-/// For how long a pod bears its node's taints. None is for ever.
+/// How long a pod tolerates its node's taints. `None` means indefinitely.
 fn patience_s(taints: &Value, tolerations: &Value) -> Option<u64> {
     let items = |list: &Value| list.as_array().cloned().unwrap_or_default();
     let (taints, tolerations) = (items(taints), items(tolerations));
@@ -74,7 +75,7 @@ async fn evict(api: &Api, stores: &Stores, pod: &Value, full_name: &str) {
     }
     stores.pods.delete(api, pod, &json!({})).await;
     let left = stores.pods.get(meta(pod, "namespace"), meta(pod, "name"));
-    // Nobody is told of one that had to stay.
+    // Record no event if the deletion failed.
     if left.is_none_or(|left| !left["metadata"]["deletionTimestamp"].is_null()) {
         stores.memory.timers.0.borrow_mut().remove(meta(pod, "uid"));
         let text = format!("Marking for deletion Pod {full_name}");
@@ -82,7 +83,8 @@ async fn evict(api: &Api, stores: &Stores, pod: &Value, full_name: &str) {
     }
 }
 
-/// Lets a pod tell why it has to go, by reason and message, and how it has ended. Whether this was taken.
+/// Sets a pod's `DisruptionTarget` condition (reason and message) and optionally its phase. Returns
+/// whether the write succeeded.
 pub(crate) async fn disrupt(
     api: &Api,
     stores: &Stores,
@@ -124,7 +126,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_pod_bears_taints_as_long_as_the_least_patient_toleration_says() {
+    fn the_shortest_toleration_decides_when_a_pod_is_evicted() {
         let taint = |key: &str, value: &str, effect: &str| json!({ "key": key, "value": value, "effect": effect });
         let (own, lost) = (taint("x", "y", "NoExecute"), taint("lost", "", "NoExecute"));
         let for_a_while = json!({ "key": "lost", "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 300 });

@@ -1,5 +1,5 @@
-//! Tokens that nodes join with go when their time is over (`pkg/controller/bootstrap/tokencleaner.go`), and what belongs
-//! to them after them. This works only where `--controllers` names it, as kubeadm does.
+//! Deletes expired bootstrap tokens (`pkg/controller/bootstrap/tokencleaner.go`); their dependents
+//! are then garbage collected. Runs only if `--controllers` names it, as kubeadm does.
 
 use std::rc::Rc;
 
@@ -15,20 +15,20 @@ use crate::nodes::now_s;
 pub(crate) const NAMES: [&str; 2] = ["tokencleaner", "token-cleaner-controller"];
 const KIND: &str = "bootstrap.kubernetes.io/token";
 
-/// All tokens that there are.
+/// All bootstrap token Secrets.
 pub(crate) fn all(stores: &Stores) -> impl Iterator<Item = Rc<Value>> {
     let is_token =
         |secret: &Rc<Value>| secret["type"] == KIND && meta(secret, "namespace") == "kube-system";
     stores.secrets.all().into_iter().filter(is_token)
 }
 
-/// A text of a secret; empty if there is none.
+/// A decoded entry of a Secret's data; empty if missing.
 pub(crate) fn data(secret: &Value, key: &str) -> String {
     let bytes = secret["data"][key].as_str().and_then(decode_padded).unwrap_or_default();
     String::from_utf8_lossy(&bytes).into_owned()
 }
 
-/// One that says nothing stays, and one whose time makes no sense is over.
+/// A token without an expiration never expires; one with an invalid expiration has expired.
 pub(crate) fn has_expired(api: &Api, token: &Value) -> bool {
     let now_s = now_s(api);
     let end = data(token, "expiration");

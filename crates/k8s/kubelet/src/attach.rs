@@ -1,6 +1,6 @@
-//! What a container writes from now on, for somebody far away: `attach`, and a log that is followed.
+//! Streams a container's new output to a remote client, for `attach` and followed logs.
 //!
-//! Left out: the standard input of what is attached to, which containers do not have here.
+//! Left out: attaching to stdin, which containers do not have here.
 
 use bytes::Bytes;
 use posix::Caller;
@@ -12,7 +12,8 @@ use crate::server::{ERROR, STDOUT};
 
 const LOOK_US: u64 = 100_000;
 
-/// Hands on what is new in a container's log until it has ended. False if whoever looks has gone before.
+/// Forwards new log output until the container exits. Returns false if the client disconnects
+/// first.
 pub(crate) async fn heed(
     node: &Node,
     caller: &dyn Caller,

@@ -1,11 +1,12 @@
-//! How a kubelet comes to its certificates (`pkg/kubelet/certificate`).
+//! The kubelet's certificates (`pkg/kubelet/certificate`).
 //!
-//! A new node asks for one with what `kubeadm join` has left, and writes its own kubeconfig once somebody has signed. The
-//! first control plane has its kubeconfig from kubeadm: the kubelet keeps that certificate where it keeps all of them,
-//! and asks for one of its own; `kubeadm init` then points the kubeconfig there. What it shows as a server it signs
-//! itself.
+//! A new node submits a CSR with the bootstrap kubeconfig from `kubeadm join`, and writes its own
+//! kubeconfig once the CSR is signed. The first control plane node gets its kubeconfig from
+//! kubeadm: the kubelet copies that certificate into its certificate directory and requests a new
+//! one, and `kubeadm init` then points the kubeconfig there. The serving certificate is
+//! self-signed.
 //!
-//! Left out: asking again before a certificate ends, taking a new one without a new start, and RSA.
+//! Left out: rotation before expiry, loading a new certificate without a restart, and RSA.
 
 use std::rc::Rc;
 
@@ -25,13 +26,13 @@ const PAUSE_US: u64 = 200_000;
 const HOUR_S: i64 = 3_600;
 const YEAR_S: i64 = 365 * 24 * HOUR_S;
 
-/// Whether there is no kubeconfig, but a way to one.
+/// Whether there is a bootstrap kubeconfig but no regular one.
 pub(crate) fn is_due(process: &Process, config: &Config) -> bool {
     let exists = |file: &str| process.files().exists(&process.path(file));
     !config.bootstrap.is_empty() && !exists(&config.kubeconfig) && exists(&config.bootstrap)
 }
 
-/// Gets the kubeconfig.
+/// Performs the TLS bootstrap and writes the kubeconfig.
 pub(crate) async fn run(process: &Process, config: &Config) {
     let files = process.files();
     let bootstrap = process.path(&config.bootstrap);
@@ -53,7 +54,7 @@ fn new_key(process: &Process) -> PrivateKey {
     PrivateKey::from_seed(&seed)
 }
 
-/// The certificate that counts, with its key.
+/// The path of the current certificate and key.
 fn current(config: &Config) -> String {
     format!("{}/kubelet-client-current.pem", config.certificates)
 }
@@ -65,7 +66,7 @@ fn write_secret(process: &Process, path: &str, text: &str) {
     let _ = files.set_mode(&path, 0o600);
 }
 
-/// Keeps a certificate and its key under their date, and makes them those that count.
+/// Stores a certificate and key in a dated file, and points the `current` link at it.
 fn keep(process: &Process, config: &Config, both: &str) -> String {
     let date = posix::format_date(process.kernel.wall_us(), "%Y-%m-%d-%H-%M-%S");
     let file = format!("{}/kubelet-client-{date}.pem", config.certificates);
@@ -77,7 +78,7 @@ fn keep(process: &Process, config: &Config, both: &str) -> String {
     current
 }
 
-/// Keeps the certificate of the kubeconfig, if there is none yet, and asks for another with it.
+/// If there is no current certificate, stores the kubeconfig's and uses it to request a new one.
 pub(crate) async fn rotate(process: Process, config: Config, api: Rc<Api>) {
     let files = process.files();
     if !config.rotates || files.exists(&process.path(current(&config))) {
@@ -100,7 +101,7 @@ pub(crate) async fn rotate(process: Process, config: Config, api: Rc<Api>) {
     keep(&process, &config, &(certificate + &key.to_pem()));
 }
 
-/// Makes what the kubelet shows as a server, if it was given nothing and has nothing yet.
+/// Generates a self-signed serving certificate, unless one is configured or exists.
 pub(crate) fn serve(process: &Process, config: &Config) {
     let path = |end: &str| format!("{}/kubelet.{end}", config.certificates);
     let exists = |end: &str| process.files().exists(&process.path(path(end)));
@@ -131,7 +132,7 @@ pub(crate) fn serve(process: &Process, config: &Config) {
     write_secret(process, &path("key"), &key.to_pem());
 }
 
-/// Asks until there is a certificate, in PEM.
+/// Requests a certificate, retrying until it is issued. Returns it as PEM.
 async fn ask(process: &Process, api: &Api, key: &PrivateKey, node: &str) -> String {
     const PATH: &str = "/apis/certificates.k8s.io/v1/certificatesigningrequests";
     let part = |short: &str, text: String| {

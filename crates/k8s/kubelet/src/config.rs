@@ -1,4 +1,4 @@
-//! What a kubelet is told: flags, and `KubeletConfiguration` in the file of `--config`.
+//! The kubelet's configuration: flags, and the `KubeletConfiguration` file of `--config`.
 
 use apimachinery::{Value, yaml};
 use posix::{Exit, Process};
@@ -29,27 +29,28 @@ const FLAGS: &[&str] = &[
 pub(crate) struct Config {
     /// Empty for a kubelet without an API server.
     pub(crate) kubeconfig: String,
-    /// What a node has that is to get one.
+    /// The bootstrap kubeconfig.
     pub(crate) bootstrap: String,
     pub(crate) master: String,
     pub(crate) name: String,
     pub(crate) node_ip: String,
     pub(crate) labels: Vec<(String, String)>,
     pub(crate) taints: Vec<Value>,
-    /// Its folder of manifests; empty for none.
+    /// The static pod directory; empty for none.
     pub(crate) manifests: String,
-    /// The folder of its certificates.
+    /// The certificate directory.
     pub(crate) certificates: String,
-    /// It asks for its client certificate itself.
+    /// Whether it rotates its client certificate.
     pub(crate) rotates: bool,
-    /// Nobody has given it a certificate as a server, nor is it to ask for one.
+    /// Whether it self-signs its serving certificate, having none configured and no TLS bootstrap
+    /// for it.
     pub(crate) signs_itself: bool,
-    /// The API server asks it here.
+    /// The address on which it serves the API server.
     pub(crate) address: String,
     pub(crate) port: u16,
     pub(crate) health_address: String,
     pub(crate) health_port: u16,
-    /// How long a node counts as living that says nothing; it says something four times as often.
+    /// The node lease duration. The lease is renewed every quarter of it.
     pub(crate) lease_s: u64,
 }
 

@@ -1,4 +1,5 @@
-//! `containerd` as a service: what it serves lives on without it ([`crate::containers`]), but nobody can ask for it.
+//! The `containerd` service. Containers keep running without it ([`crate::containers`]), but the
+//! runtime cannot be reached.
 
 use std::rc::Rc;
 
@@ -6,7 +7,7 @@ use posix::{Process, ToolResult};
 
 use crate::containers::{Runtime, runtime};
 
-/// One server less when it is dropped.
+/// Decrements the server count when dropped.
 struct Serving(Rc<Runtime>);
 
 impl Drop for Serving {

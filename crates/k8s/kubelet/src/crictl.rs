@@ -1,6 +1,8 @@
-//! `crictl`: what containerd has, also while the API server does not answer (`sigs.k8s.io/cri-tools`).
+//! `crictl`: inspects containerd's state, even while the API server is down
+//! (`sigs.k8s.io/cri-tools`).
 //!
-//! A container or pod is named by the beginning of its id. Left out: making pods by hand, statistics, and templates.
+//! Containers and pods are named by id prefix. Left out: creating pods manually, statistics, and
+//! templates.
 
 use std::rc::Rc;
 
@@ -12,9 +14,9 @@ use serde_json::{Value, json};
 use crate::containers::{Container, Image, Runtime, Sandbox, State, exec, lines, runtime, stop};
 
 const VERSION: &str = "1.37.0";
-/// How long a container has to end by itself.
+/// The grace period for stopping a container.
 const GRACE_US: u64 = 10_000_000;
-/// So many digits of an id are shown.
+/// The length of a truncated id.
 const SHORT: usize = 13;
 const FOLLOW_US: u64 = 100_000;
 const PULL_US: u64 = 300_000;
@@ -65,7 +67,7 @@ const COMMANDS: &[(&str, &[&str])] = &[
     ("version", &[]),
     ("info", &["o= output=", "q quiet"]),
 ];
-/// What the real one has beside them.
+/// Upstream commands that the lab lacks.
 const ABSENT: &[&str] = &[
     "attach",
     "checkpoint",
@@ -90,7 +92,7 @@ const ABSENT: &[&str] = &[
 /// Before the command, all with a value but the last.
 const GLOBAL: [&str; 5] = ["runtime-endpoint", "r", "image-endpoint", "i", "config"];
 
-/// What can follow these words, for completion.
+/// The completions after these words.
 pub fn outline(words: &[String]) -> Option<Outline> {
     let mut words = words.iter().skip_while(|word| word.starts_with('-'));
     let Some(name) = words.next() else {
@@ -112,7 +114,7 @@ pub fn outline(words: &[String]) -> Option<Outline> {
         *takes && (is_letter || word == format!("--{long}"))
     };
     let value_of = flags.iter().find(is_meant).map(|(long, ..)| *long);
-    // Words end the flags.
+    // A positional argument ends the flags.
     let has_ended = value_of.is_none() && words.last().is_some_and(|word| !word.starts_with('-'));
     Some(Outline {
         path: format!("crictl {name}"),
@@ -123,7 +125,7 @@ pub fn outline(words: &[String]) -> Option<Outline> {
     })
 }
 
-/// The words of a command, read.
+/// A command's parsed flags and arguments.
 struct Given {
     flags: Vec<(String, String)>,
     words: Vec<String>,
@@ -231,7 +233,8 @@ async fn fatal(process: &Process, text: &str) -> ToolResult {
     Ok(1)
 }
 
-/// Flags stand before the words, as urfave/cli wants it; a command of `exec` has its own.
+/// Parses flags, which must precede the arguments as in urfave/cli. Later flags belong to the
+/// command of `exec`.
 fn read(flags: &[&str], words: impl Iterator<Item = String>) -> Result<Given, String> {
     let mut given = Given { flags: Vec::new(), words: Vec::new() };
     let mut words = words.peekable();
@@ -277,7 +280,7 @@ fn long(flags: &[&str], name: &str) -> String {
     flag.and_then(|flag| flag.split(' ').next_back()).unwrap_or(name).trim_end_matches('=').into()
 }
 
-/// `units.HumanDuration` of Docker's.
+/// Docker's `units.HumanDuration`.
 fn ago(us: u64) -> String {
     let seconds = us / 1_000_000;
     let (minutes, hours) = (seconds / 60, (seconds + 1_800) / 3_600);
@@ -631,7 +634,7 @@ impl Crictl {
     }
 }
 
-/// Of its name alone, as the lab's images have nothing else.
+/// The image id: a hash of the name, since the lab's images have no content.
 fn image_id(name: &str) -> String {
     use sha2::{Digest, Sha256};
     Sha256::digest(name).iter().map(|byte| format!("{byte:02x}")).collect()

@@ -1,13 +1,15 @@
-//! `kubelet`: one node, and the pods that are bound to it or lie in its folder of manifests (`pkg/kubelet`).
+//! `kubelet`: runs the pods that are bound to a node, and its static pods (`pkg/kubelet`).
 //!
-//! [`containers`] is the runtime below it, and `crictl` its tool. A container is a process of the machine, if the lab has
-//! its program: etcd, Kubernetes' own, a shell. Others are there and do nothing. From the outside inwards: `program`
-//! (flags, the loop), `node`, `manifests`, `pod` (what is to be done for one), `status` (what is told of it), `probes`,
-//! `volumes`, `server` (logs and commands for the API server).
+//! [`containers`] is the container runtime, and `crictl` its CLI. A container is a real process on
+//! the machine if the lab implements its program: etcd, the Kubernetes components, a shell. Other
+//! containers idle. The modules, from the outside in: `program` (flags, the sync loop), `node`,
+//! `manifests`, `pod` (the pod worker), `status`, `probes`, `volumes`, `server` (logs and exec for
+//! the API server).
 //!
-//! Left out: resources and eviction, garbage collection of images, device plugins, pods that share namespaces.
+//! Left out: resources and eviction, image garbage collection, device plugins, pods that share
+//! namespaces.
 
-// An error is as large as an object of serde_json, which other crates of the same build decide.
+// `Status` holds a `serde_json::Value`, whose size depends on features that other crates enable.
 #![allow(clippy::result_large_err)]
 
 mod attach;
@@ -32,7 +34,7 @@ use posix::Program;
 pub use crictl::outline;
 pub use package::FILES;
 
-/// A program of this room.
+/// Looks up one of this crate's programs by name.
 pub fn find(name: &str) -> Option<Program> {
     match name {
         "containerd" => Some(|process| Box::pin(containerd::run(process))),

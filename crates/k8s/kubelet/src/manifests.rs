@@ -1,12 +1,13 @@
-//! Static pods: the files of a folder, each a pod (`pkg/kubelet/config/file.go`, `common.go`).
+//! Static pods, one per file in a directory (`pkg/kubelet/config/file.go`, `common.go`).
 //!
-//! The folder is looked at every second, where a real kubelet hears of a change at once. Every file counts whose name
-//! does not begin with a dot, a forgotten backup too. Of two files for one pod the one counts that was changed last, and
-//! after the next look at the whole folder the one whose name is last: so a backup takes back what was changed beside it.
-//! A file that became a bad one leaves its pod as it was until then, and ends it with that look.
+//! The directory is polled every second, whereas a real kubelet is notified at once. Every file
+//! whose name does not begin with a dot is read, including forgotten backups. If two files define
+//! the same pod, the last one changed wins until the next full scan, and then the last by name, so
+//! a backup can revert an edit. If a file becomes invalid, its pod keeps running until the next
+//! full scan.
 //!
-//! Fields that a pod does not have are passed over, as the real kubelet decodes without being strict: a misspelt
-//! `volumes` is none, and the mounts tell of it.
+//! Unknown fields are ignored, as in the real kubelet's non-strict decoding: a misspelt `volumes`
+//! only shows up as errors about the mounts.
 
 mod checks;
 
@@ -22,7 +23,7 @@ use sha2::{Digest, Sha256};
 
 use crate::klog::log;
 
-/// `--file-check-frequency`: how often the whole folder counts anew.
+/// `--file-check-frequency`: the interval between full scans.
 const LIST_US: u64 = 20_000_000;
 
 /// A file as it was read last.
@@ -34,20 +35,20 @@ struct Manifest {
     known_as: Option<String>,
 }
 
-/// What was read of a folder.
+/// The state of the static pod directory.
 #[derive(Default)]
 pub(crate) struct Manifests {
     /// By path.
     files: BTreeMap<String, Manifest>,
-    /// What is to run, by namespace and name.
+    /// The pods to run, by namespace and name.
     pods: BTreeMap<String, Value>,
     list_us: u64,
-    /// The folder was missed already.
+    /// The missing directory has already been logged.
     is_missed: bool,
 }
 
 impl Manifests {
-    /// Reads what has changed.
+    /// Polls the directory for changes.
     pub(crate) async fn look(&mut self, process: &Process, folder: &str, node: &str) {
         let files = process.files();
         let folder = process.path(folder);
@@ -69,7 +70,7 @@ impl Manifests {
         self.files.retain(|path, manifest| {
             let is_there = there.contains_key(path);
             if !is_there && let Some(name) = &manifest.known_as {
-                // Whichever file it came from, it is gone until the whole folder counts.
+                // Remove the pod until the next full scan, even if another file defines it.
                 pods.remove(name);
             }
             is_there
@@ -102,7 +103,7 @@ impl Manifests {
         }
     }
 
-    /// Takes the folder as it is, and says each time which files are none.
+    /// Rebuilds the pods from all files, and logs each invalid one.
     async fn list(&mut self, process: &Process) {
         self.pods.clear();
         for (path, manifest) in &self.files {
@@ -126,7 +127,7 @@ fn full_name(pod: &Value) -> String {
     format!("{}/{}", meta(pod, "namespace"), meta(pod, "name"))
 }
 
-/// The pod of a manifest, with what the kubelet adds to it.
+/// Parses a manifest and adds the kubelet's fields.
 fn read(bytes: &[u8], path: &str, node: &str) -> Result<Value, String> {
     let mut pod = parse(&String::from_utf8_lossy(bytes))
         .map_err(|why| format!("{path}: couldn't parse as pod({why}), please check config file"))?;
@@ -134,7 +135,7 @@ fn read(bytes: &[u8], path: &str, node: &str) -> Result<Value, String> {
         return Err("invalid pod: name is needed for the pod".into());
     };
     let name = format!("{name}-{node}");
-    // What is no part of the pod, such as a comment, does not make it another one.
+    // Hash the parsed pod, so that comments and unknown fields do not change its UID.
     let digest =
         Sha256::digest([compact(&pod).as_bytes(), path.as_bytes(), node.as_bytes()].concat());
     let uid: String = digest.iter().take(16).map(|byte| format!("{byte:02x}")).collect();
@@ -151,7 +152,7 @@ fn read(bytes: &[u8], path: &str, node: &str) -> Result<Value, String> {
     meta["annotations"]["kubernetes.io/config.source"] = "file".into();
     let spec = &mut pod["spec"];
     spec["nodeName"] = node.into();
-    // Nothing drives it away.
+    // Static pods tolerate all `NoExecute` taints.
     spec["tolerations"] = json!([{ "effect": "NoExecute", "operator": "Exists" }]);
     for volume in spec.get_mut("volumes").and_then(Value::as_array_mut).into_iter().flatten() {
         if volume.as_object().is_some_and(|fields| fields.keys().all(|field| field == "name")) {

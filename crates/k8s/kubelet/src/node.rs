@@ -1,7 +1,7 @@
-//! The node itself: what all its pods share, and what it says to the API server.
+//! The node: state shared by its pods, and status reporting to the API server.
 //!
-//! The status of pods goes out in order and one by one, as a pod must not wait for a server that does not answer: the
-//! server may be the pod that is to be started. Events go a way of their own, behind which nothing waits.
+//! Pod statuses are queued and sent in order, so that a pod never waits for an unresponsive API
+//! server, which may be the very pod being started. Events use a separate queue.
 
 mod life;
 
@@ -25,7 +25,7 @@ use crate::status::status;
 pub(crate) const NAME: &str = "kubelet";
 /// Between two attempts to reach the server.
 pub(crate) const RETRY_US: u64 = 1_000_000;
-/// How long a pod waits to hear where its node's network is.
+/// How long a pod waits for the lookup of the node's pod CIDR.
 const ASKS_US: u64 = 1_000_000;
 const NETWORKS: &str = "/etc/cni/net.d";
 
@@ -33,26 +33,26 @@ pub(crate) struct Node {
     pub(crate) process: Process,
     pub(crate) config: Config,
     pub(crate) api: Rc<Api>,
-    /// Its own, as the API server has them.
+    /// The pods bound to this node, from the API server.
     pub(crate) pods: Rc<Store>,
     pub(crate) runtime: Rc<Runtime>,
     pub(crate) bell: Rc<Bell>,
-    /// In the order in which they came.
+    /// The pods that have a worker, in order of arrival.
     pub(crate) tended: RefCell<Vec<Rc<Pod>>>,
     outbox: RefCell<VecDeque<About>>,
-    /// Rings whenever there is more to tell.
+    /// Rings when the outbox gets an entry.
     mail: Bell,
     works: RefCell<Vec<TaskId>>,
     pod_ips: Cell<u32>,
-    /// What their addresses begin with, once it is known: `10.244.1`.
+    /// The prefix of pod IPs, once known: `10.244.1`.
     pod_network: RefCell<String>,
 }
 
-/// What the API server is to hear.
+/// An update for the API server.
 pub(crate) enum About {
-    /// Of a pod as it is when it is told.
+    /// A pod's status, computed when it is sent.
     Status(Rc<Pod>),
-    /// It is gone.
+    /// The pod has been torn down.
     End(Rc<Pod>),
 }
 
@@ -90,13 +90,13 @@ impl Node {
         &self.process.kernel
     }
 
-    /// The pod of that name that is looked after.
+    /// The managed pod with this name.
     pub(crate) fn pod(&self, namespace: &str, name: &str) -> Option<Rc<Pod>> {
         let full_name = format!("{name}_{namespace}");
         self.tended.borrow().iter().find(|pod| pod.full_name() == full_name).cloned()
     }
 
-    /// Work that ends with the kubelet at the latest.
+    /// Spawns a task that is cancelled when the kubelet stops.
     pub(crate) fn work(&self, work: impl Future<Output = ()> + 'static) {
         let executor = self.kernel().executor();
         let mut works = self.works.borrow_mut();
@@ -104,7 +104,7 @@ impl Node {
         works.push(self.kernel().spawn(work));
     }
 
-    /// Ends all of it. Containers run on.
+    /// Cancels all tasks. Containers keep running.
     pub(crate) fn end(&self) {
         let works = self.works.take();
         works.into_iter().for_each(|task| self.kernel().executor().kill(task));
@@ -127,7 +127,7 @@ impl Node {
         }
     }
 
-    /// The next address of the node's part of the pods' network.
+    /// The next address in the node's pod CIDR.
     pub(crate) async fn next_pod_ip(&self) -> String {
         if self.pod_network.borrow().is_empty() {
             let path = format!("/api/v1/nodes/{}", self.config.name);
@@ -138,7 +138,7 @@ impl Node {
         }
         let number = self.pod_ips.replace(self.pod_ips.get() + 1) % 254 + 1;
         match self.pod_network.borrow().as_str() {
-            // Nobody gives out parts: `node01` has that of its number.
+            // Without a pod CIDR, derive the subnet from the node's number, as in `node01`.
             "" => {
                 let digits = self.config.name.trim_start_matches(|c: char| !c.is_ascii_digit());
                 format!("10.244.{}.{number}", digits.parse::<u8>().unwrap_or(0))
@@ -147,9 +147,9 @@ impl Node {
         }
     }
 
-    /// Something has happened to a pod, or to that container of it.
+    /// Records an event for a pod or one of its containers.
     pub(crate) fn event(&self, pod: &Rc<Pod>, container: &str, reason: &str, message: &str) {
-        // A pod of the manifests has its own uid here, not that of its mirror.
+        // A static pod uses its own UID here, not its mirror pod's.
         let (object, field) = (pod.object(), pod.field_of(container));
         let event = Event::new(&object, NAME, reason, message);
         event.of_field(&field).on(&self.config.name).send(&self.api);
@@ -157,7 +157,7 @@ impl Node {
 
     pub(crate) fn tell(&self, about: About) {
         let mut outbox = self.outbox.borrow_mut();
-        // What is told is how a pod is by then: once is enough.
+        // The status is computed when sent, so one entry per pod is enough.
         if let About::Status(pod) = &about {
             outbox.retain(|other| !matches!(other, About::Status(other) if Rc::ptr_eq(other, pod)));
         }
@@ -166,7 +166,7 @@ impl Node {
         self.mail.ring();
     }
 
-    /// Resolves once something has changed since that many rings, or at that moment.
+    /// Resolves on the first change after ring count `before`, or at `at_us`.
     pub(crate) async fn changed_or(&self, before: u64, at_us: Option<u64>) {
         let mut changed = std::pin::pin!(self.bell.after(before));
         let mut timer = at_us.map(|at_us| Box::pin(self.kernel().clock().sleep_until_us(at_us)));
@@ -203,7 +203,7 @@ impl Node {
         self.tell(About::End(pod.clone()));
     }
 
-    /// Compares what is wished with what is looked after.
+    /// Starts and stops pod workers to match the desired pods.
     pub(crate) fn sync(self: &Rc<Self>, lying_there: &[Value]) {
         let from_server = self.pods.all().into_iter().filter(|pod| !is_mirror(pod));
         let statics = lying_there.iter().map(|pod| (Rc::new(pod.clone()), true));
@@ -222,7 +222,7 @@ impl Node {
                         pod.update(object.clone());
                     }
                 }
-                // It has ended, and the server is still to hear of it.
+                // It has been torn down, and the deletion is still queued.
                 None if is_leaving && self.tells_end_of(uid) => {}
                 None => {
                     let pod = Rc::new(Pod::new(self, object.clone(), *is_static));
@@ -249,14 +249,14 @@ impl Node {
         outbox.iter().any(|about| matches!(about, About::End(pod) if pod.uid() == uid))
     }
 
-    /// From here on a pod is to go.
+    /// Marks a pod for termination.
     fn give_up(&self, pod: &Pod) {
         if !pod.is_over.replace(true) {
             self.bell.ring();
         }
     }
 
-    /// Ends what runs for pods that nobody wishes any more.
+    /// Stops and removes the containers of pods that are no longer desired.
     fn end_strangers(self: &Rc<Self>) {
         let tended: Vec<String> = self.tended.borrow().iter().map(|pod| pod.uid()).collect();
         let is_own = |sandbox: &Sandbox| sandbox.node == self.config.name;
@@ -279,7 +279,7 @@ impl Node {
         }
     }
 
-    /// Tells the API server what there is to tell, one after the other.
+    /// Sends the queued updates to the API server in order.
     pub(crate) async fn post(self: Rc<Self>) {
         loop {
             let before = self.mail.rings();
@@ -308,7 +308,7 @@ impl Node {
         }
     }
 
-    /// What the server has of a static pod, unless somebody has deleted that: then there will be another.
+    /// A static pod's mirror pod. `None` if it is missing, outdated or being deleted.
     fn mirror(&self, pod: &Pod) -> Option<Rc<Value>> {
         let object = pod.object();
         let mirror = self.pods.get(meta(&object, "namespace"), meta(&object, "name"))?;
@@ -317,7 +317,7 @@ impl Node {
         (is_own && meta["deletionTimestamp"].is_null()).then_some(mirror)
     }
 
-    /// False if the server did not take it.
+    /// Sends a pod's status. Returns false if it must be retried.
     pub(crate) async fn post_status(&self, pod: &Rc<Pod>) -> bool {
         if !self.pods.is_ready() {
             return false;
@@ -354,7 +354,7 @@ impl Node {
                 pod.told.replace(Some(status));
                 true
             }
-            // It is gone, and somebody will hear of it.
+            // A deleted pod needs no retry; the watch will report the deletion.
             Err(status) => status.code == 404,
         }
     }

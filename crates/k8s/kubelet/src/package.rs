@@ -1,5 +1,5 @@
-//! What the packages of a node put on its disk, beside programs: the services of containerd and the kubelet, with the
-//! drop-in that kubeadm relies on.
+//! The files that a node's packages install besides programs: the containerd and kubelet units,
+//! with the drop-in that kubeadm relies on.
 
 /// Paths with their texts.
 pub const FILES: [(&str, &str); 4] = [

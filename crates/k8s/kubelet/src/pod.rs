@@ -1,4 +1,4 @@
-//! One pod on this node: what was wished, what is there, and the way from one to the other (`pod_workers.go`,
+//! The pod worker, which reconciles one pod's containers with its spec (`pod_workers.go`,
 //! `kuberuntime_manager.go`).
 
 mod make;
@@ -16,27 +16,27 @@ use crate::node::{About, Node};
 use crate::probes::{self, News, Probed};
 use crate::volumes::{self, Lacking, list, text};
 
-/// To make a network for a pod.
+/// The time it takes to set up a pod's network.
 const NETWORK_US: u64 = 100_000;
-/// What ends often waits longer each time.
+/// The initial and maximum restart backoff.
 const BACKOFF_US: u64 = 10_000_000;
 const BACKOFF_MAX_US: u64 = 300_000_000;
-/// How long it must have run to begin anew with that.
+/// A container that runs this long resets its backoff.
 const BACKOFF_RESET_US: u64 = 600_000_000;
 const GRACE_S: u64 = 30;
-/// A network that is lacking is looked for again.
+/// The retry interval while the network is not ready.
 const RETRY_US: u64 = 2_000_000;
-/// What cannot be mounted is tried again after this, and then after twice as long each time (`exponential_backoff.go`).
+/// The initial and maximum backoff after a failed mount (`exponential_backoff.go`).
 const MOUNT_US: u64 = 500_000;
 const MOUNT_MAX_US: u64 = 122_000_000;
-/// A container that cannot be made is tried again after this, or up to half as much more (`backOffPeriod`).
+/// The retry delay after failing to create a container, before up to 50% jitter (`backOffPeriod`).
 const SYNC_US: u64 = 10_000_000;
 
 pub(crate) struct Pod {
     object: RefCell<Rc<Value>>,
-    /// It lies in the folder of manifests; the API server only has its image.
+    /// It comes from a manifest file; the API server only has its mirror pod.
     pub(crate) is_static: bool,
-    /// It is to go.
+    /// It is being terminated.
     pub(crate) is_over: Cell<bool>,
     pub(crate) since_us: u64,
     pub(crate) host_ip: String,
@@ -44,22 +44,22 @@ pub(crate) struct Pod {
     runtime: Rc<Runtime>,
     sandbox: RefCell<Option<Rc<Sandbox>>>,
     volumes: RefCell<Option<Vec<(String, ByteString)>>>,
-    /// Why a container is not there, by its name.
+    /// The waiting reason and message, by container name.
     waits: RefCell<BTreeMap<String, (String, String)>>,
-    /// When it may be started anew, and how long that was put off.
+    /// When each container may restart, and its current backoff.
     backoffs: RefCell<BTreeMap<String, (u64, u64)>>,
-    /// When a container is tried again that could not be made, by its name.
+    /// When to retry each container that could not be created.
     retries: RefCell<BTreeMap<String, u64>>,
-    /// The same for the volumes, and how long that was put off.
+    /// When to retry mounting the volumes, and the current backoff.
     mount: Cell<(u64, u64)>,
     probed: Rc<probes::Results>,
-    /// What the API server was told last.
+    /// The status last sent to the API server.
     pub(crate) told: RefCell<Option<Value>>,
 }
 
 impl Pod {
     pub(crate) fn new(node: &Node, object: Rc<Value>, is_static: bool) -> Pod {
-        // A kubelet that was started anew finds what the last one has left.
+        // A restarted kubelet adopts the existing sandbox.
         let uid = meta(&object, "uid").to_string();
         let sandbox = node.runtime.pods.borrow().iter().find(|it| it.uid == uid).cloned();
         let is_on_host = object["spec"]["hostNetwork"] == true;
@@ -90,12 +90,12 @@ impl Pod {
         self.object.borrow().clone()
     }
 
-    /// The same pod, as somebody has changed it.
+    /// Takes a new version of the pod object.
     pub(crate) fn update(&self, object: Rc<Value>) {
         let before = self.object.replace(object);
         if before["spec"] != self.object()["spec"] {
             self.retries.borrow_mut().clear();
-            // Another image has not failed yet.
+            // The image may have changed, so clear pull errors.
             self.waits.borrow_mut().retain(|_, (reason, _)| !reason.contains("ImagePull"));
         }
     }
@@ -110,7 +110,7 @@ impl Pod {
         format!("{}_{}", meta(&object, "name"), meta(&object, "namespace"))
     }
 
-    /// Where a container stands in the pod; nothing for none.
+    /// A container's field path in the pod; empty if there is no such container.
     pub(crate) fn field_of(&self, container: &str) -> String {
         let object = self.object();
         let has =
@@ -127,7 +127,7 @@ impl Pod {
         self.sandbox.borrow().is_some()
     }
 
-    /// All of that name, the oldest first.
+    /// All instances of the named container, oldest first.
     pub(crate) fn containers(&self, name: &str) -> Vec<Rc<Container>> {
         self.runtime.of_pod(&self.uid()).into_iter().filter(|it| it.wish.name == name).collect()
     }
@@ -145,7 +145,7 @@ impl Pod {
         list(&object["spec"], "initContainers").any(|wish| !self.has_done(text(wish, "name")))
     }
 
-    /// An init container that has ended well.
+    /// Whether an init container has exited successfully.
     fn has_done(&self, name: &str) -> bool {
         let newest = self.runtime.newest(&self.uid(), name);
         newest.is_some_and(|it| matches!(*it.state.borrow(), State::Exited { code: 0, .. }))
@@ -155,10 +155,10 @@ impl Pod {
         self.waits.borrow_mut().insert(name.into(), (reason.into(), message.into()));
     }
 
-    /// Looks after a pod until it is to go, and then ends it.
+    /// Reconciles the pod until it is terminated, then tears it down.
     pub(crate) async fn tend(self: Rc<Self>, node: Rc<Node>) {
         node.wait_for_namesakes(&self).await;
-        // What ran for the last kubelet is asked by this one.
+        // Resume probing containers that a previous kubelet started.
         for container in self.runtime.of_pod(&self.uid()).into_iter().filter(|it| it.is_running()) {
             self.probe(&node, container);
         }
@@ -175,7 +175,7 @@ impl Pod {
         node.forget(&self);
     }
 
-    /// Does what can be done now. Says when there will be more to do without anything having changed.
+    /// Runs one sync. Returns when the next one is due if nothing changes.
     async fn step(self: &Rc<Self>, node: &Rc<Node>) -> Option<u64> {
         let object = self.object();
         let spec = &object["spec"];
@@ -221,7 +221,7 @@ impl Pod {
                 continue;
             }
             let policy = if restarts == "Never" { "Never" } else { "OnFailure" };
-            // One after the other.
+            // Init containers run one at a time.
             return self.tend_container(node, &object, wish, policy).await;
         }
         let mut next_us = None;
@@ -316,14 +316,14 @@ impl Pod {
         None
     }
 
-    /// Of those that have ended only the last one stays.
+    /// Removes all but the latest exited instance of a container.
     fn keep_one_before(&self, kernel: &Rc<dyn posix::Kernel>, name: &str) {
         let mut all = self.containers(name);
         all.truncate(all.len().saturating_sub(2));
         all.iter().for_each(|old| self.runtime.remove(&**kernel, old));
     }
 
-    /// Asks a container how it is, as long as it runs.
+    /// Probes a container while it runs.
     fn probe(self: &Rc<Self>, node: &Rc<Node>, container: Rc<Container>) {
         let object = self.object();
         let Some(wish) =
@@ -379,7 +379,7 @@ impl Pod {
         for container in &running {
             stop(kernel, &self.runtime, container, self.grace_us()).await;
         }
-        // How they have ended is told before the pod goes.
+        // Report the containers' final states before the pod is removed.
         if !running.is_empty() {
             node.post_status(self).await;
         }
@@ -394,7 +394,7 @@ impl Pod {
     }
 }
 
-/// Until a pod is looked at again of which nothing has changed.
+/// The jittered delay before an unchanged pod is synced again.
 fn sync_us(node: &Node) -> u64 {
     SYNC_US + node.kernel().random_u64() % (SYNC_US / 2)
 }

@@ -1,6 +1,7 @@
-//! What a kubelet asks its containers: whether they have started, live, and are ready (`pkg/kubelet/prober`).
+//! Startup, liveness and readiness probes (`pkg/kubelet/prober`).
 //!
-//! Programs of the lab are really asked. What is only there answers well. Left out: gRPC, and hooks.
+//! Programs that the lab implements are really probed; stub services always pass. Left out: gRPC
+//! probes, and lifecycle hooks.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -17,7 +18,7 @@ use proto::http::{METHOD, Request, Response};
 use crate::containers::{Container, exec};
 use crate::volumes::{list, text};
 
-/// What is known of a container by its probes.
+/// A container's probe results.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Probed {
     pub(crate) has_started: bool,
@@ -27,10 +28,10 @@ pub(crate) struct Probed {
 /// By containers' ids.
 pub(crate) type Results = RefCell<BTreeMap<String, Probed>>;
 
-/// Why a probe is not met.
+/// Why a probe failed.
 type Missed = String;
 
-/// A kind of probe with its numbers.
+/// A probe and its settings.
 struct Probe<'c> {
     wish: &'c Value,
     period_us: u64,
@@ -54,16 +55,16 @@ impl<'c> Probe<'c> {
     }
 }
 
-/// What has come of the probes of one container.
+/// A probe outcome that the pod worker must handle.
 pub(crate) enum News {
-    /// Somebody should be told.
+    /// A probe failed; record an event.
     Unhealthy(String),
-    /// It must be started anew, as that kind of probe says.
+    /// This kind of probe reached its failure threshold; restart the container.
     Failed(&'static str),
     Changed,
 }
 
-/// Asks a container until it ends, and tells what changes.
+/// Probes a container until it exits, and reports changes.
 pub(crate) async fn watch(
     process: Process,
     wish: Value,
@@ -148,7 +149,7 @@ pub(crate) async fn watch(
                 Err(_) => return,
             }
         }
-        // An answer may have taken longer than the pause.
+        // A probe may have taken longer than its period.
         let now_us = kernel.now_us();
         live_us = live_us.map(|due_us| due_us.max(now_us));
         ready_us = ready_us.map(|due_us| due_us.max(now_us));
@@ -207,7 +208,7 @@ async fn ask_once(
     let refused = || format!("Get \"{url}\": dial tcp {address}: connect: connection refused");
     let mut metadata = Metadata::default();
     if is_secure {
-        // A kubelet does not look at the certificate.
+        // The kubelet does not verify the certificate.
         metadata.tls_session = match greet(process, &address).await {
             Ok(server) => server.finish(process, &ClientConfig::default()).await.ok(),
             Err(ConnectError::NoTls) => None,

@@ -1,4 +1,4 @@
-//! `kubelet` as a program: what it is told, and the loop that looks at its pods.
+//! The kubelet's entry point and sync loop.
 
 use std::pin::pin;
 use std::rc::Rc;
@@ -14,12 +14,12 @@ use crate::manifests::Manifests;
 use crate::node::Node;
 use crate::server;
 
-/// How often the folder of manifests is looked at.
+/// The polling interval of the static pod directory.
 const LOOK_US: u64 = 1_000_000;
 
 const START_US: u64 = 20_000;
 
-/// Ends the kubelet's work with the program, however that ends.
+/// Stops the kubelet's tasks however the program exits.
 struct Running(Rc<Node>);
 
 impl Drop for Running {
@@ -38,7 +38,7 @@ pub(crate) async fn run(process: Process) -> ToolResult {
         config.node_ip = kernel.resolve(&config.name).unwrap_or_else(|| "127.0.0.1".into());
     }
     let containers = crate::containers::runtime(&*kernel);
-    // It may have been started in the same moment.
+    // containerd may have been started at the same moment.
     kernel.sleep_us(START_US).await;
     if containers.servers.get() == 0 {
         let text = "failed to run Kubelet: validate service connection: validate CRI v1 runtime API for endpoint \
@@ -80,7 +80,7 @@ pub(crate) async fn run(process: Process) -> ToolResult {
     Ok(0)
 }
 
-/// Looks after static pods until there is a certificate: the API server that is to sign it may be one of them.
+/// Runs static pods until the TLS bootstrap completes, since the API server may be one of them.
 async fn alone(process: &Process, config: &Config, manifests: &mut Manifests) -> Result<(), Exit> {
     let nobody = Api::new(process.kernel.clone(), &client_go::Config::default(), crate::node::NAME);
     let bell = Rc::new(Bell::default());
@@ -97,7 +97,7 @@ async fn alone(process: &Process, config: &Config, manifests: &mut Manifests) ->
     Ok(())
 }
 
-/// Compares again and again what is wished with what is there. It does not end.
+/// The sync loop. Never returns.
 async fn tend(node: &Rc<Node>, manifests: &mut Manifests) {
     let (process, folder) = (&node.process, &node.config.manifests);
     let mut look_us = 0;

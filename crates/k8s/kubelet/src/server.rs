@@ -1,4 +1,4 @@
-//! What the kubelet serves: its health at 10248, and logs and commands for the API server at 10250
+//! The kubelet's endpoints: health on port 10248, and logs and exec for the API server on 10250
 //! (`pkg/kubelet/server`).
 
 use std::rc::Rc;
@@ -25,10 +25,10 @@ const STDERR: u8 = 2;
 pub(crate) const ERROR: u8 = 3;
 const CLOSE: u8 = 255;
 
-/// Begins to listen.
+/// Starts listening.
 ///
 /// # Errors
-/// Another program does, which has been said.
+/// A port is in use. The error has already been logged.
 pub(crate) async fn start(node: &Rc<Node>) -> Result<(), ()> {
     let config = &node.config;
     for (address, port) in
@@ -120,7 +120,7 @@ async fn serve(node: &Rc<Node>, caller: Box<dyn Caller>) {
     }
 }
 
-/// What stands behind a `?`.
+/// A URL query string.
 struct Query<'q>(&'q str);
 
 impl Query<'_> {
@@ -156,7 +156,7 @@ fn found(
     })
 }
 
-/// A container, and what it has written as far as somebody asks for it.
+/// A container and the requested part of its log.
 fn logged(
     node: &Node,
     (namespace, pod, name): (&str, &str, &str),
@@ -235,7 +235,7 @@ fn shown(node: &Node, container: &Container, query: &Query<'_>) -> Vec<u8> {
     bytes
 }
 
-/// What was written, and what comes, until the container ends or whoever looks has gone.
+/// Sends the existing log, then new lines until the container exits or the client disconnects.
 async fn follow(
     node: &Node,
     caller: &dyn Caller,
@@ -263,7 +263,7 @@ fn shown_line(line: &Line<'_>, query: &Query<'_>) -> Vec<u8> {
     [time.as_bytes(), line.text, b"\n"].concat()
 }
 
-/// Runs a command for somebody far away: the streams as messages, whose first byte is the channel.
+/// Serves `exec`. The streams are multiplexed as messages whose first byte is the channel.
 async fn run(node: &Rc<Node>, caller: &dyn Caller, container: &Rc<Container>, query: &Query<'_>) {
     caller.send(plain(101, Bytes::new()).encode_to_vec().into());
     let failure = |message: String| json!({ "metadata": {}, "status": "Failure", "message": message, "reason": "InternalError", "code": 500 });

@@ -1,4 +1,4 @@
-//! What a kubelet tells of a pod: its phase, its conditions, and the state of each container.
+//! Computes a pod's status: its phase, conditions and container states.
 
 use apimachinery::Value;
 use client_go::stamp;
@@ -8,7 +8,7 @@ use crate::containers::{Container, State};
 use crate::pod::Pod;
 use crate::volumes::{list, text};
 
-/// The status as it is now. `old` is what the server has, whose times go on where nothing has changed.
+/// The current status. Timestamps of unchanged parts are kept from `old`, the server's copy.
 pub(crate) fn status(pod: &Pod, old: &Value, now_us: u64) -> Value {
     let object = pod.object();
     let spec = &object["spec"];
@@ -70,7 +70,7 @@ pub(crate) fn status(pod: &Pod, old: &Value, now_us: u64) -> Value {
     status
 }
 
-/// A pod that is to go does not start anything anew.
+/// The pod's phase. A terminating pod (`is_over`) restarts no containers.
 fn phase(spec: &Value, starting: &[Value], main: &[Value], is_over: bool) -> &'static str {
     let is = |it: &Value, state: &str| !it["state"][state].is_null();
     let restarts = spec["restartPolicy"].as_str().unwrap_or("Always");
@@ -94,7 +94,7 @@ fn phase(spec: &Value, starting: &[Value], main: &[Value], is_over: bool) -> &'s
     }
 }
 
-/// `Guaranteed` if each container may have just what it asks for.
+/// The QoS class: `Guaranteed` if every container's limits equal its requests.
 fn qos(spec: &Value) -> &'static str {
     let all = || list(spec, "containers").chain(list(spec, "initContainers"));
     let has = |it: &Value, field: &str| {
@@ -141,7 +141,7 @@ fn container(pod: &Pod, wish: &Value) -> Value {
     };
     let mut last = before.and_then(|it| terminated(it));
     let state = match (newest, pod.waiting(name)) {
-        // What ended waits to be started anew.
+        // An exited container that is waiting to restart.
         (Some(it), Some((reason, message))) if !it.is_running() => {
             last = terminated(it);
             json!({ "waiting": waiting(&reason, &message) })

@@ -1,7 +1,7 @@
-//! Where a pod's volumes lie on its machine, and what its containers find in their environment.
+//! Pod volumes and container environments.
 //!
-//! Host paths, empty folders, configmaps, secrets, and several of them projected into one folder. A change reaches a
-//! container when it starts anew. Left out: claims, and volumes of clouds and networks.
+//! Supports `hostPath`, `emptyDir`, ConfigMap, Secret and projected volumes. Changes only reach a
+//! container when it restarts. Left out: claims, and cloud and network volumes.
 
 use apimachinery::Value;
 use client_go::{Api, meta};
@@ -9,7 +9,7 @@ use posix::{ByteString, Env, Kernel, Mount, User, path};
 
 const PODS: &str = "/var/lib/kubelet/pods";
 
-/// Why a pod does not get what it asks for, and the reason under which the kubelet says so.
+/// A setup failure, with the reason and message of its event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Lacking {
     pub(crate) reason: &'static str,
@@ -28,7 +28,7 @@ pub(crate) fn text<'v>(value: &'v Value, field: &str) -> &'v str {
     value[field].as_str().unwrap_or_default()
 }
 
-/// The folders of a pod's volumes, by name; made and filled where they are the kubelet's own.
+/// The host paths of a pod's volumes, by name. Creates and fills those that the kubelet manages.
 pub(crate) async fn prepare(
     kernel: &dyn Kernel,
     api: &Api,
@@ -131,7 +131,7 @@ async fn place(
     Err(format!("{}: not in this lab", kind.map_or("a volume without a source", String::as_str)))
 }
 
-/// The files of one source among several.
+/// The files of one source of a projected volume.
 async fn projected(
     api: &Api,
     pod: &Value,
@@ -190,7 +190,7 @@ async fn projected(
     Err(format!("{}: not in this lab", kind.map_or("a source without a kind", String::as_str)))
 }
 
-/// What a configmap or a secret holds. The error is what the kubelet says of it.
+/// The data of a ConfigMap or Secret. The error is the kubelet's message.
 async fn data(
     api: &Api,
     pod: &Value,
@@ -215,7 +215,7 @@ async fn data(
     Ok(all)
 }
 
-/// What a container has mounted.
+/// A container's mounts.
 pub(crate) fn mounts(
     volumes: &[(String, ByteString)],
     container: &Value,
@@ -240,7 +240,7 @@ pub(crate) fn mounts(
     list(container, "volumeMounts").map(mount).collect()
 }
 
-/// What a pod's containers take themselves for.
+/// The host name of a pod's containers.
 pub(crate) fn host_name(kernel: &dyn Kernel, pod: &Value) -> String {
     match text(&pod["spec"], "hostname") {
         _ if pod["spec"]["hostNetwork"] == true => kernel.name().into(),
@@ -249,7 +249,7 @@ pub(crate) fn host_name(kernel: &dyn Kernel, pod: &Value) -> String {
     }
 }
 
-/// The file of names that the kubelet gives to all containers of a pod.
+/// The `/etc/hosts` that the kubelet mounts into all containers of a pod.
 pub(crate) fn hosts(kernel: &dyn Kernel, pod: &Value, ip: &str) -> Option<Mount> {
     const HOSTS: &str = "/etc/hosts";
     let files = kernel.files();
@@ -276,7 +276,7 @@ pub(crate) fn hosts(kernel: &dyn Kernel, pod: &Value, ip: &str) -> Option<Mount>
     Some(Mount { inside: HOSTS.into(), outside: place.as_str().into() })
 }
 
-/// A container's variables, those of its pod's services not among them.
+/// A container's environment, without the service variables.
 pub(crate) async fn env(api: &Api, pod: &Value, container: &Value) -> Result<Env, Lacking> {
     const REASON: &str = "CreateContainerConfigError";
     let mut env = Env::new();
@@ -335,7 +335,7 @@ pub(crate) async fn env(api: &Api, pod: &Value, container: &Value) -> Result<Env
     Ok(env)
 }
 
-/// `metadata.name`, `metadata.labels['app']` and their like.
+/// A downward API field, such as `metadata.name` or `metadata.labels['app']`.
 fn field(pod: &Value, path: &str) -> String {
     let (path, key) = match path.strip_suffix("']").and_then(|path| path.split_once("['")) {
         Some((path, key)) => (path, Some(key)),
@@ -345,7 +345,7 @@ fn field(pod: &Value, path: &str) -> String {
     at.as_str().unwrap_or_default().into()
 }
 
-/// The text with `$(NAME)` put in; a name that nobody knows stays as it is.
+/// Expands `$(NAME)` references, leaving unknown ones unchanged.
 pub(crate) fn expanded(text: &str, env: &Env) -> String {
     let (mut out, mut rest) = (String::new(), text);
     while let Some((before, after)) = rest.split_once('$') {
@@ -377,7 +377,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn variables_are_put_in_as_kubernetes_does_it() {
+    fn variables_expand_as_in_kubernetes() {
         let env = Env::from([("A".to_string(), "1".into())]);
         for (text, wanted) in [
             ("x$(A)y", "x1y"),

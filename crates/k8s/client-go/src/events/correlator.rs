@@ -1,18 +1,18 @@
-//! What becomes of events that are alike (`client-go/tools/record/events_cache.go`): the same one is counted up, many
-//! that differ by their message alone become one, and who says too much of an object is not heard for a while.
+//! The event correlator (`client-go/tools/record/events_cache.go`). It counts identical events,
+//! combines events that differ only in their message, and rate-limits each source and object.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use apimachinery::Value;
 use serde_json::json;
 
-/// So many are remembered of each sort; then the one goes that was used least lately.
+/// The size of each LRU cache.
 const RECENT_MAX: usize = 4_096;
-/// From this number of messages on they become one event,
+/// Similar events are combined from this many distinct messages on.
 const SIMILAR_MAX: usize = 10;
-/// unless nothing was heard for so long.
+/// The count of similar events resets after this long without one.
 const SIMILAR_US: u64 = 600_000_000;
-/// A program may say so much of an object at once, and one thing more whenever that time has passed.
+/// The rate limit per source and object: a burst, then one event per `REFILL_US`.
 const BURST: u64 = 25;
 const REFILL_US: u64 = 300_000_000;
 
@@ -20,7 +20,7 @@ const REFILL_US: u64 = 300_000_000;
 #[derive(Debug, PartialEq)]
 pub(super) struct Told {
     pub(super) event: Value,
-    /// What changes in the event of that name, if it was written before.
+    /// The patch for the existing event, if it was written before.
     pub(super) patch: Option<Value>,
 }
 
@@ -30,11 +30,11 @@ pub(super) struct Correlator {
     similar: Recent<(BTreeSet<String>, u64)>,
     /// Count, name and first time.
     seen: Recent<(u64, Value, Value)>,
-    /// What a program may still say, in time that it has saved, and when that was reckoned.
+    /// Token buckets: the credit in microseconds, and when it was last updated.
     budgets: Recent<(u64, u64)>,
 }
 
-/// By key: when it was used last, and the value.
+/// An LRU cache: each key's last use and its value.
 struct Recent<T> {
     all: BTreeMap<String, (u64, T)>,
     uses: u64,
@@ -47,7 +47,7 @@ impl<T> Default for Recent<T> {
 }
 
 impl<T> Recent<T> {
-    /// What is known, or a new one.
+    /// The value for a key, inserted if missing.
     fn get(&mut self, key: &str, new: impl FnOnce() -> T) -> &mut T {
         self.uses += 1;
         if !self.all.contains_key(key) && self.all.len() >= RECENT_MAX {
@@ -62,7 +62,7 @@ impl<T> Recent<T> {
     }
 }
 
-/// Who says it of what, and what else makes the difference.
+/// A cache key made of the event's source, object and type, and the fields in `more`.
 fn key(event: &Value, more: &[&str]) -> String {
     let (source, object) = (&event["source"], &event["involvedObject"]);
     let mut parts = vec![&source["component"], &source["host"]];
@@ -73,7 +73,7 @@ fn key(event: &Value, more: &[&str]) -> String {
 }
 
 impl Correlator {
-    /// What is to be written of an event; nothing if there was too much.
+    /// The write to make for an event; `None` if it is rate-limited.
     pub(super) fn judge(&mut self, mut event: Value, now_us: u64) -> Option<Told> {
         let whole = key(&event, &["/involvedObject/fieldPath", "/reason", "/message"]);
         let group = key(&event, &["/reason", "/reportingComponent", "/reportingInstance"]);
@@ -108,7 +108,7 @@ impl Correlator {
                 Some(json!({ "count": count, "lastTimestamp": last, "message": message }))
             }
         };
-        // What is not heard is counted all the same.
+        // Rate-limited events have still been counted above.
         let full = BURST * REFILL_US;
         let (saved_us, at_us) = self.budgets.get(&key(&event, &[]), || (full, now_us));
         *saved_us = (*saved_us + now_us - *at_us).min(full);
@@ -134,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn the_same_event_is_counted_up_until_it_is_too_much() {
+    fn identical_events_are_counted_until_rate_limited() {
         let mut correlator = Correlator::default();
         let first = correlator.judge(event(0, "no"), 0).expect("it is heard");
         assert_eq!(first, Told { event: event(0, "no"), patch: None });
@@ -149,7 +149,7 @@ mod tests {
         let later = correlator.judge(event(26, "no"), REFILL_US).expect("it is heard");
         assert_eq!(later.event["count"], 27);
         assert_eq!(correlator.judge(event(27, "no"), REFILL_US), None);
-        // Something good is another matter.
+        // Normal events have a separate budget.
         let mut good = event(28, "yes");
         good["type"] = "Normal".into();
         assert!(correlator.judge(good, REFILL_US).is_some());
@@ -175,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn who_was_not_heard_for_long_is_forgotten_first() {
+    fn the_least_recently_used_entry_is_evicted() {
         let mut recent = Recent::default();
         for number in 0..RECENT_MAX {
             recent.get(&number.to_string(), || number);

@@ -1,7 +1,8 @@
-//! How events get to the API server (`client-go/tools/record/event.go`): one after the other, beside all else that a
-//! program does. A server that cannot be reached is asked again; what it refuses is gone.
+//! Sends events to the API server one at a time, in the background
+//! (`client-go/tools/record/event.go`). Connection failures are retried; events that the server
+//! rejects are dropped.
 //!
-//! Left out: what the real ones write in their log about that.
+//! Left out: upstream's log lines about this.
 
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
@@ -17,24 +18,24 @@ use crate::store::meta;
 /// More are dropped.
 const WAITING_MAX: usize = 1_000;
 const TRIES_MAX: u32 = 12;
-/// Between two attempts; the first pause is a part of it, so that not everybody comes at once.
+/// The delay between attempts. The first is a random fraction of it, to spread out clients.
 const PAUSE_US: u64 = 10_000_000;
-/// Of a server that cannot be reached.
+/// The status code for an unreachable server.
 const UNAVAILABLE: u16 = 503;
 
-/// Events of a program, and who sends them, until the program has ended.
+/// A program's pending events and the task that sends them. Dropping it stops the task.
 #[derive(Default)]
 pub(crate) struct Queue {
     waiting: RefCell<VecDeque<(Api, Value)>>,
     correlator: RefCell<Correlator>,
     is_sending: Cell<bool>,
     sender: RefCell<Option<Running>>,
-    /// Of the newest event, in nanoseconds.
+    /// The timestamp of the newest event, in nanoseconds.
     newest: Cell<u64>,
 }
 
 impl Queue {
-    /// Events have their moments in their names, which keep their order.
+    /// A strictly increasing timestamp, so that event names sort in order.
     pub(super) fn moment(&self, nanos: u64) -> u64 {
         self.newest.set(nanos.max(self.newest.get() + 1));
         self.newest.get()
@@ -68,7 +69,7 @@ impl Queue {
     }
 }
 
-/// It holds the queue only while it takes something, so that the queue can end it.
+/// Holds only a weak reference across awaits, so that dropping the queue cancels this task.
 async fn send_all(queue: Weak<Queue>) {
     while let Some((api, event)) = queue.upgrade().and_then(|queue| queue.next()) {
         let told = queue.upgrade().and_then(|queue| queue.judge(&api, event));

@@ -1,8 +1,8 @@
-//! What a program's `--kubeconfig` and `--master` come to: a server, whom to trust, and who asks
+//! Resolves `--kubeconfig` and `--master` to a server, its CA and client credentials
 //! (`tools/clientcmd`'s `BuildConfigFromFlags`).
 //!
-//! kubectl has a reader of its own, which merges files and writes them. Left out: exec plugins, proxies, and what a
-//! pod finds in itself.
+//! kubectl has a separate reader, which merges and writes files. Left out: exec plugins, proxies,
+//! and in-cluster configuration.
 
 #[cfg(test)]
 mod tests;
@@ -14,17 +14,17 @@ use pki::handshake::ClientConfig;
 use pki::{KeyPair, pool};
 use posix::{ByteString, Process};
 
-/// Which server, and who asks.
+/// A server and the credentials for it.
 #[derive(Clone, Debug, Default)]
 pub struct Config {
     /// `host:port`.
     pub address: String,
-    /// Whom to trust, and what to show; None for `http`.
+    /// The CA and client certificate; `None` for `http`.
     pub(crate) tls: Option<Rc<ClientConfig>>,
     pub(crate) token: String,
 }
 
-/// A file below `/`, and where its relative names begin.
+/// The process whose files are read, and the base directory for relative paths.
 struct Source<'p> {
     process: &'p Process,
     folder: ByteString,
@@ -37,10 +37,10 @@ impl Config {
         Config { address, ..Config::default() }
     }
 
-    /// What a program is told; `master` stands in place of the file's own server, and either may be empty.
+    /// Loads a kubeconfig. `master` overrides the file's server, and either argument may be empty.
     ///
     /// # Errors
-    /// The text that the real programs end with.
+    /// The message that the real programs exit with.
     pub fn read(process: &Process, file: &str, master: &str) -> Result<Config, String> {
         if file.is_empty() {
             return Config::of(&Value::Null, master, &Source::new(process, ""));
@@ -144,7 +144,8 @@ impl<'p> Source<'p> {
         bytes.map_err(|why| format!("open {path}: {}", why.to_lowercase()))
     }
 
-    /// What a field's `-data` says, or the file that it names. The error is that file, and why it cannot be read.
+    /// The contents of `field-data`, or of the file that `field` names. The error holds that path
+    /// and the reason.
     fn material(&self, of: &Value, field: &str) -> Result<Option<Vec<u8>>, (String, String)> {
         let data = of[format!("{field}-data")].as_str().unwrap_or_default();
         let name = of[field].as_str().unwrap_or_default();

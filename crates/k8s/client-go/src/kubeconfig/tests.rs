@@ -1,4 +1,4 @@
-//! Against what a real kube-scheduler 1.34 says of the same files.
+//! The expected errors are those of a real kube-scheduler 1.34 for the same files.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -68,7 +68,7 @@ users: [{name: admin, user: {token: abc}}]
 ";
 
 #[test]
-fn the_current_context_says_where_and_who() {
+fn the_current_context_selects_server_and_user() {
     let process = process(CONFIG);
     let config = Config::read(&process, "conf/own", "").unwrap();
     assert_eq!((config.address.as_str(), config.token.as_str()), ("172.30.1.2:6443", "abc"));
@@ -78,7 +78,7 @@ fn the_current_context_says_where_and_who() {
 }
 
 #[test]
-fn what_is_wrong_is_told() {
+fn invalid_kubeconfigs_are_reported() {
     let none =
         "no configuration has been provided, try setting KUBERNETES_MASTER environment variable";
     for (text, file, why) in [

@@ -1,10 +1,11 @@
-//! Jobs: pods that are to end well so many times (`pkg/controller/job`, `pkg/controller/ttlafterfinished`).
+//! The Job controller (`pkg/controller/job`, `pkg/controller/ttlafterfinished`).
 //!
-//! Each pod carries a finalizer until it is counted, so that none is missed or counted twice: its uid comes into the
-//! job's status, then the finalizer goes, then the number grows. Each look takes one of these steps, and what it has
-//! written leads to the next look.
+//! Each pod has a finalizer until it is counted, so that none is missed or counted twice: its UID
+//! is added to the job's status, then the finalizer is removed, then the counter is incremented.
+//! Each reconcile takes one step, and its write triggers the next.
 //!
-//! Left out: rules for single failures and limits for single indexes, which are refused by name.
+//! Left out: pod failure policies, success policies and per-index limits, which are reported as
+//! unsupported.
 
 mod status;
 
@@ -23,12 +24,12 @@ use status::{Tally, is_set, next};
 
 const NAME: &str = "job-controller";
 const SWEEPER: &str = "ttl-after-finished-controller";
-/// A pod has it until it is counted.
+/// The finalizer that a pod has until it is counted.
 const TRACKED: &str = "batch.kubernetes.io/job-tracking";
 pub(crate) const INDEX: &str = "batch.kubernetes.io/job-completion-index";
 const LEFT_OUT: [&str; 4] =
     ["backoffLimitPerIndex", "maxFailedIndexes", "podFailurePolicy", "successPolicy"];
-/// Before another pod after the first failure, and at most.
+/// The initial and maximum backoff before replacing a failed pod.
 const PAUSE_S: i64 = 10;
 const PAUSE_MAX_S: i64 = 600;
 
@@ -93,7 +94,7 @@ async fn look(api: &Api, stores: &Stores, job: &Rc<Value>) -> Result<(), String>
     Ok(())
 }
 
-/// Starts as many pods as may work now, or ends those that are too many.
+/// Creates or deletes pods to reach the wanted parallelism.
 async fn employ(
     api: &Api,
     stores: &Stores,
@@ -105,7 +106,7 @@ async fn employ(
     let active: Vec<_> = pods.iter().filter(|pod| is_active(pod)).collect();
     let wanted = tally.wanted(job, active.len());
     for pod in active.iter().skip(wanted) {
-        // Who has to go is no failure, so that it must not be counted.
+        // Remove the finalizer first, so that an excess pod is not counted as failed.
         untrack(api, stores, pod).await;
         pod_control::end(api, &stores.pods, job, NAME, pod).await;
     }
@@ -121,7 +122,7 @@ async fn employ(
     }
 }
 
-/// When the next pod may begin: each failure since the last success doubles the pause.
+/// When the next pod may start. Each failure since the last success doubles the backoff.
 fn rested_s(pods: &[Rc<Value>]) -> i64 {
     let ended = |phase: &str| -> Vec<i64> {
         let own = pods.iter().filter(|pod| pod["status"]["phase"] == phase);
@@ -141,7 +142,7 @@ fn ended_s(pod: &Value) -> Option<i64> {
     ends.filter_map(|at| parse_time(at.as_str()?)).max()
 }
 
-/// A pod as the job's template wants it; with a number of its own where each has one.
+/// A pod from the job's template, with its completion index for an indexed job.
 fn pod(job: &Value, index: Option<u64>) -> Value {
     let mut pod = pod_control::pod(job);
     let fields = &mut pod["metadata"];
@@ -164,7 +165,7 @@ fn pod(job: &Value, index: Option<u64>) -> Value {
     pod
 }
 
-/// What others are to know of a job's new state.
+/// Records events for a job's new conditions.
 async fn tell(api: &Api, stores: &Stores, before: &Value) {
     let Some(job) = stores.jobs.get(meta(before, "namespace"), meta(before, "name")) else {
         return;
@@ -192,7 +193,7 @@ async fn untrack(api: &Api, stores: &Stores, pod: &Value) {
     let left: Vec<&Value> = finalizers(pod).filter(|it| *it != TRACKED).collect();
     let patch = json!({ "metadata": { "finalizers": left } });
     match api.merge(&stores.pods.path(pod), &patch).await {
-        // One that was only waiting for this is no more.
+        // A pod that was only waiting for this finalizer is now deleted.
         Ok(pod) if pod["metadata"]["deletionGracePeriodSeconds"] == 0 => stores.pods.forget(&pod),
         Ok(pod) => stores.pods.keep(pod),
         Err(status) if status.code == 404 => stores.pods.forget(pod),
@@ -200,7 +201,7 @@ async fn untrack(api: &Api, stores: &Stores, pod: &Value) {
     }
 }
 
-/// Nobody counts the pods of a job that is over or gone.
+/// Removes the finalizer from the pods of finished or deleted jobs.
 async fn release(api: &Api, stores: &Stores) {
     let jobs = stores.jobs.all();
     for pod in stores.pods.all().into_iter().filter(|pod| is_tracked(pod)) {
@@ -211,7 +212,7 @@ async fn release(api: &Api, stores: &Stores) {
     }
 }
 
-/// Takes a finished job away once its time is over, if it has one.
+/// Deletes a finished job after its `ttlSecondsAfterFinished`.
 async fn sweep(api: &Api, stores: &Stores, job: &Value) {
     let Some(keeps_s) = job["spec"]["ttlSecondsAfterFinished"].as_i64() else { return };
     let ended = ["Complete", "Failed"].map(|kind| status::condition(&job["status"], kind));

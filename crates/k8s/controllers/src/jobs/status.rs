@@ -1,4 +1,4 @@
-//! What a job tells of itself, worked out from what it has told before and from its pods. Nothing here asks anybody.
+//! Computes a job's status from its previous status and its pods. Makes no requests.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -11,7 +11,7 @@ use serde_json::json;
 use super::{INDEX, is_tracked};
 use crate::replicasets::{has_ended, is_active, is_ready};
 
-/// How a job comes to its end: the condition that says so first, its reason and its text.
+/// The interim condition that decides a job's outcome, with its reason and message.
 type Verdict = (&'static str, &'static str, &'static str);
 
 const REACHED: Verdict =
@@ -21,14 +21,14 @@ const TOO_OFTEN: Verdict =
 const TOO_LATE: Verdict =
     ("FailureTarget", "DeadlineExceeded", "Job was active longer than specified deadline");
 
-/// How many pods have ended how.
+/// Counts of finished pods.
 #[derive(Debug)]
 pub(super) struct Tally {
     pub(super) succeeded: u64,
     pub(super) failed: u64,
-    /// Those that are numbered and have succeeded.
+    /// The completed indexes.
     indexes: BTreeSet<u64>,
-    /// Uids that stand in the status until they are counted.
+    /// The UIDs of pods recorded in the status that may still have their finalizer.
     noted: BTreeSet<String>,
 }
 
@@ -84,7 +84,7 @@ fn format_indexes(indexes: &BTreeSet<u64>) -> String {
 }
 
 impl Tally {
-    /// What a status says, with the pods that are noted in it.
+    /// The counts in a status, including its uncounted terminated pods.
     pub(super) fn of(job: &Value, status: &Value, pods: &[Rc<Value>]) -> Tally {
         let (succeeded, failed) = (uids(status, "succeeded"), uids(status, "failed"));
         let indexes = parse_indexes(status["completedIndexes"].as_str().unwrap_or_default());
@@ -108,21 +108,22 @@ impl Tally {
         self.noted.contains(meta(pod, "uid"))
     }
 
-    /// How many pods are to work now.
+    /// How many pods should be running now.
     pub(super) fn wanted(&self, job: &Value, active: usize) -> usize {
         let spec = &job["spec"];
         let parallelism = spec["parallelism"].as_u64().unwrap_or(1);
         let wanted = match spec["completions"].as_u64() {
             _ if spec["suspend"] == true => 0,
             Some(completions) => completions.saturating_sub(self.succeeded).min(parallelism),
-            // The first that ends well ends the work: others go on, and none begins.
+            // Without `completions`, after the first success running pods continue but no new ones
+            // start.
             None if self.succeeded > 0 => return active,
             None => parallelism,
         };
         usize::try_from(wanted).unwrap_or(usize::MAX)
     }
 
-    /// Numbers for which nobody works and nobody has succeeded; none where pods have no numbers.
+    /// Indexes that are neither running nor completed; none for a non-indexed job.
     pub(super) fn open(&self, job: &Value, pods: &[Rc<Value>]) -> Vec<u64> {
         if !is_numbered(job) {
             return Vec::new();
@@ -136,7 +137,7 @@ impl Tally {
     }
 }
 
-/// The status as it is to be now.
+/// The job's next status.
 pub(super) fn next(job: &Value, pods: &[Rc<Value>], now_s: i64) -> Value {
     let (spec, now) = (&job["spec"], stamp(u64::try_from(now_s).unwrap_or(0) * 1_000_000));
     let mut status = job["status"].clone();
@@ -179,11 +180,11 @@ pub(super) fn next(job: &Value, pods: &[Rc<Value>], now_s: i64) -> Value {
     status
 }
 
-/// Notes pods that have ended, and counts those that were noted and have lost their finalizer.
+/// Records terminated pods as uncounted, and counts those whose finalizer has been removed.
 fn note(job: &Value, pods: &[Rc<Value>], status: &mut Value) {
     let is_patient = job["spec"]["podReplacementPolicy"] == "Failed";
     let has_succeeded = |pod: &Value| pod["status"]["phase"] == "Succeeded";
-    // Who was deleted may never come to say how it has ended.
+    // A deleted pod may never report a final phase.
     let has_failed = |pod: &Value| {
         let leaves = !pod["metadata"]["deletionTimestamp"].is_null() && !is_patient;
         pod["status"]["phase"] == "Failed" || leaves && !has_succeeded(pod)
@@ -220,7 +221,7 @@ fn note(job: &Value, pods: &[Rc<Value>], status: &mut Value) {
     status["uncountedTerminatedPods"] = uncounted;
 }
 
-/// A number that is not there is 0.
+/// Sets a counter, omitting it if it is 0.
 fn set(status: &mut Value, field: &str, number: u64) {
     match status.as_object_mut() {
         Some(fields) if number == 0 => drop(fields.remove(field)),
@@ -243,7 +244,7 @@ fn add(status: &mut Value, (kind, reason, message): Verdict, is_true: &str, now:
     status["conditions"] = all.into();
 }
 
-/// Whether the job has come to its end, for better or worse.
+/// Decides whether the job has succeeded or failed.
 fn decide(
     job: &Value,
     pods: &[Rc<Value>],
@@ -276,7 +277,7 @@ fn decide(
     add(status, verdict, "True", &stamp(u64::try_from(now_s).unwrap_or(0) * 1_000_000));
 }
 
-/// How often containers were started anew, where that is what happens to those that fail.
+/// The total container restarts, which count with `restartPolicy: OnFailure`.
 fn restarts(spec: &Value, pods: &[Rc<Value>]) -> u64 {
     if spec["template"]["spec"]["restartPolicy"] != "OnFailure" {
         return 0;
@@ -292,10 +293,10 @@ fn restarts(spec: &Value, pods: &[Rc<Value>]) -> u64 {
     pods.iter().filter(live).map(of).sum()
 }
 
-/// Says at last what was decided before, once all pods are counted.
+/// Adds the final `Complete` or `Failed` condition once all pods are counted.
 fn finish(job: &Value, status: &mut Value, now: &str) {
     for (first, last) in [("SuccessCriteriaMet", "Complete"), ("FailureTarget", "Failed")] {
-        // It has to stand there before the pods may go.
+        // The interim condition must have been stored first.
         if !is_set(&job["status"], first) || is_set(status, last) {
             continue;
         }
@@ -365,7 +366,7 @@ mod tests {
     }
 
     #[test]
-    fn indexes_are_told_in_ranges() {
+    fn indexes_are_formatted_as_ranges() {
         for text in ["", "0", "0,1", "0-2,5", "1,3-6,8,9"] {
             assert_eq!(format_indexes(&parse_indexes(text)), text);
         }

@@ -1,7 +1,8 @@
-//! What images hold: programs that the lab has, or a service that says a few words and is there.
+//! Container images. Each holds a program that the lab implements, a shell, or a stub service that
+//! logs a few lines and idles.
 //!
-//! Of an image's versions the lab knows the newest major one, so that a slip in a tag is found.
-//! Left out: layers, digests, signatures, and registries with a login.
+//! The lab knows each image's newest major version, so that mistyped tags fail to pull. Left out:
+//! layers, digests, signatures, and registry authentication.
 
 use std::fmt;
 
@@ -9,10 +10,10 @@ use proto::Release;
 
 use super::tags;
 
-/// What runs when nobody says otherwise, and what else can be started in it.
+/// An image and the programs in it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Image {
-    /// With its registry, as a node tells it: `docker.io/library/nginx:latest`.
+    /// The full name: `docker.io/library/nginx:latest`.
     pub(crate) name: String,
     pub(crate) holds: Holds,
 }
@@ -21,11 +22,11 @@ pub(crate) struct Image {
 pub(crate) enum Holds {
     /// etcd, etcdctl and etcdutl.
     Etcd(Release),
-    /// One of Kubernetes' own programs, and nothing beside it.
+    /// A single Kubernetes component.
     Program(&'static str),
-    /// It runs until somebody ends it.
+    /// A stub that runs until it is signalled.
     Service(&'static Service),
-    /// It does what it is told; without a terminal it ends at once.
+    /// A shell, which exits at once without a command or terminal.
     Shell,
 }
 
@@ -33,7 +34,7 @@ pub(crate) enum Holds {
 pub(crate) struct Service {
     /// The last part of its image's name.
     name: &'static str,
-    /// The highest that its project has reached.
+    /// The project's newest major version.
     major: u32,
     pub(crate) command: &'static str,
     pub(crate) log: &'static str,
@@ -44,7 +45,7 @@ const fn service(name: &'static str, major: u32, command: &'static str) -> Servi
     Service { name, major, command, log: "", has_shell: true }
 }
 
-/// Those that the lab knows by their names.
+/// The stub services that the lab recognises.
 const SERVICES: &[Service] = &[
     Service {
         name: "coredns",
@@ -95,7 +96,7 @@ const SERVICES: &[Service] = &[
     service("wordpress", 7, "apache2-foreground"),
 ];
 
-/// They have a shell and no service; with the highest major version of each.
+/// Images with a shell and no service, each with its newest major version.
 const SHELLS: &[(&str, u32)] = &[
     ("alpine", 3),
     ("bash", 5),
@@ -117,10 +118,10 @@ const SHELLS: &[(&str, u32)] = &[
 
 const PROGRAMS: &[&str] = &["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
 
-/// After this one etcd's images have no shell.
+/// The minor and patch version of the last etcd image with a shell.
 const ETCD_WITH_SHELL: (u64, u64) = (5, 21);
 
-/// How containerd says that there is no such image: with a code of gRPC.
+/// containerd's pull error, with its gRPC code.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Refusal {
     code: &'static str,
@@ -134,14 +135,14 @@ impl fmt::Display for Refusal {
 }
 
 impl Refusal {
-    /// As a kubelet tells it, which leaves out a code that says nothing.
+    /// The error as the kubelet reports it, which omits the code `Unknown`.
     pub(crate) fn told_by_kubelet(&self) -> String {
         if self.code == "Unknown" { self.text.clone() } else { self.to_string() }
     }
 }
 
 impl Image {
-    /// What a registry has under that name.
+    /// Resolves an image reference.
     pub(crate) fn pull(reference: &str) -> Result<Image, Refusal> {
         let name = full_name(reference);
         // With a digest no tag is needed.
@@ -177,17 +178,17 @@ impl Image {
                 "pull access denied, repository does not exist or may require authorization: server message: \
                  insufficient_scope: authorization failed",
             ),
-            // Whoever owns it may well have it.
+            // The image may exist in a real registry.
             None => refused("Unknown", "not in this lab"),
         }
     }
 
-    /// It has a name and no program of the lab's.
+    /// Whether the image is a stub service.
     pub(crate) fn is_only_there(&self) -> bool {
         matches!(self.holds, Holds::Service(_))
     }
 
-    /// In bytes, as a node tells it: always the same for one name.
+    /// A made-up size in bytes, derived from the name.
     pub(crate) fn size(&self) -> u64 {
         let mark = self
             .name
@@ -196,7 +197,7 @@ impl Image {
         18_000_000 + mark % 60_000_000
     }
 
-    /// The words that it runs by itself.
+    /// The default command.
     pub(crate) fn entrypoint(&self) -> Vec<String> {
         match &self.holds {
             Holds::Etcd(_) => vec!["/usr/local/bin/etcd".into()],
@@ -208,7 +209,7 @@ impl Image {
         }
     }
 
-    /// Whether a word names something that can be started in it.
+    /// Whether the image contains this executable.
     pub(crate) fn has(&self, word: &str) -> bool {
         let base = word.rsplit('/').next().unwrap_or(word);
         match &self.holds {
@@ -229,7 +230,7 @@ impl Image {
     }
 }
 
-/// As containerd writes a reference out.
+/// Normalises a reference as containerd does.
 fn full_name(reference: &str) -> String {
     let (first, rest) = reference.split_once('/').unwrap_or(("", reference));
     let is_host = first.contains(['.', ':']) || first == "localhost";
@@ -247,7 +248,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_is_written_out_as_containerd_does_it() {
+    fn references_are_normalised_like_containerd() {
         for (short, full) in [
             ("nginx", "docker.io/library/nginx:latest"),
             ("bitnami/nginx:1.29", "docker.io/bitnami/nginx:1.29"),
@@ -267,7 +268,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_registry_lacks_is_refused_with_its_words() {
+    fn missing_images_fail_with_the_registry_error() {
         let why = |reference: &str| {
             let refusal = Image::pull(reference).expect_err("there is none");
             refusal.told_by_kubelet().replace(&full_name(reference), "IT")

@@ -1,11 +1,11 @@
-//! The log of a container: lines as the container runtime interface has them, `TIME stdout F text`.
+//! Container logs in the CRI format, `TIME stdout F text`.
 
 use executor::PipeReader;
 use posix::{Fd, Kernel};
 
 const PIECE_BYTES: usize = 64 << 10;
 
-/// Writes what comes through a pipe into a log, until its other end is closed.
+/// Copies a pipe into a log until the writer closes it.
 pub(super) async fn write(kernel: &dyn Kernel, reader: PipeReader, stream: &str, log: Fd) {
     let mut rest: Vec<u8> = Vec::new();
     loop {
@@ -33,7 +33,7 @@ pub(crate) struct Line<'l> {
     pub(crate) is_stderr: bool,
 }
 
-/// The lines of a log; what was changed by hand and is none is left out.
+/// Parses a log, skipping malformed lines.
 pub(crate) fn lines(log: &[u8]) -> impl Iterator<Item = Line<'_>> {
     log.split(|byte| *byte == b'\n').filter_map(|line| {
         let mut parts = line.splitn(4, |byte| *byte == b' ');

@@ -1,8 +1,8 @@
-//! Containers of a machine, as containerd keeps them: they run on whether or not a kubelet looks after them.
+//! A machine's containers, as containerd manages them. They keep running without a kubelet.
 //!
-//! A container is a process of its machine that sees other files ([`posix::Root`]): its own, and what is mounted. What
-//! it prints goes to `/var/log/pods`, in the lines that the kubelet and `crictl` read. Left out: networks, limits,
-//! namespaces of processes and users, and containers that nobody's pod asked for.
+//! A container is a process with its own root filesystem and mounts ([`posix::Root`]). Its output
+//! goes to `/var/log/pods`, in the format that the kubelet and `crictl` read. Left out: networking,
+//! limits, PID and user namespaces, and containers outside pods.
 
 mod images;
 mod log;
@@ -22,33 +22,33 @@ pub(crate) use run::{exec, start, stop};
 /// Where containerd has a container's own files.
 const ROOTS: &str = "/run/containerd/io.containerd.runtime.v2.task/k8s.io";
 
-/// What lives on a machine beside its processes: containerd.
+/// containerd's state, which belongs to the machine and outlives processes.
 #[derive(Default)]
 pub(crate) struct Runtime {
     pub(crate) pods: RefCell<Vec<Rc<Sandbox>>>,
     pub(crate) containers: RefCell<Vec<Rc<Container>>>,
-    /// What has been pulled, and when.
+    /// The pulled images and their pull times.
     pub(crate) images: RefCell<BTreeMap<String, u64>>,
     /// Rings whenever a container has changed.
     pub(crate) bell: Bell,
-    /// Those who serve it: `containerd` as a process.
+    /// The number of running `containerd` processes.
     pub(crate) servers: Cell<u32>,
 }
 
-/// What the containers of a pod share.
+/// A pod sandbox.
 #[derive(Debug)]
 pub(crate) struct Sandbox {
     pub(crate) id: String,
     pub(crate) name: String,
     pub(crate) namespace: String,
     pub(crate) uid: String,
-    /// Whose kubelet has made it: in some scenes a machine is several nodes.
+    /// The node whose kubelet created it. In some scenes one machine hosts several nodes.
     pub(crate) node: String,
     pub(crate) created_us: u64,
     pub(crate) is_ready: Cell<bool>,
 }
 
-/// What a container is to run, and with what.
+/// The configuration of a container.
 pub(crate) struct Wish {
     pub(crate) pod: Rc<Sandbox>,
     pub(crate) name: String,
@@ -57,7 +57,7 @@ pub(crate) struct Wish {
     pub(crate) env: Env,
     pub(crate) cwd: String,
     pub(crate) mounts: Vec<Mount>,
-    /// What it takes itself for: the pod, or the machine whose network it has.
+    /// The pod's host name, or the machine's with `hostNetwork`.
     pub(crate) host_name: String,
     /// How often it has been started before.
     pub(crate) attempt: u32,
@@ -75,7 +75,7 @@ pub(crate) struct Container {
     pub(crate) root: Rc<Root>,
     /// Of its first process.
     pub(crate) pid: u32,
-    /// On the machine.
+    /// The path of its log on the machine.
     pub(crate) log: ByteString,
     pub(crate) started_us: u64,
     pub(crate) state: RefCell<State>,
@@ -87,7 +87,7 @@ impl Container {
     }
 }
 
-/// The machine's.
+/// The machine's container runtime.
 pub(crate) fn runtime(kernel: &dyn Kernel) -> Rc<Runtime> {
     kernel.residents().get::<Runtime>().unwrap_or_else(|| {
         let runtime = Rc::new(Runtime::default());
@@ -96,7 +96,7 @@ pub(crate) fn runtime(kernel: &dyn Kernel) -> Rc<Runtime> {
     })
 }
 
-/// 64 digits, as containers are called.
+/// A random container id of 64 hex digits.
 pub(crate) fn new_id(kernel: &dyn Kernel) -> String {
     (0..4).map(|_| format!("{:016x}", kernel.random_u64())).collect()
 }
@@ -132,7 +132,7 @@ impl Runtime {
         self.of_pod(uid).into_iter().rfind(|container| container.wish.name == name)
     }
 
-    /// Takes away a container that has ended, and its files.
+    /// Removes an exited container and its files.
     pub(crate) fn remove(&self, kernel: &dyn Kernel, container: &Container) {
         let _ = kernel.files().remove_all(posix::path::parent(&container.root.folder));
         let _ = kernel.files().remove_file(&container.log);
@@ -140,7 +140,7 @@ impl Runtime {
         self.bell.ring();
     }
 
-    /// Takes away a pod without containers.
+    /// Removes a sandbox that has no containers.
     pub(crate) fn remove_pod(&self, sandbox: &Sandbox) {
         self.pods.borrow_mut().retain(|other| other.id != sandbox.id);
         self.bell.ring();

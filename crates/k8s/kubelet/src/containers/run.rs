@@ -1,4 +1,4 @@
-//! How a container comes to run, and how somebody runs something beside it.
+//! Starting and stopping containers, and `exec`.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -12,18 +12,18 @@ use super::images::Holds;
 use super::{Container, ROOTS, Runtime, State, Wish, log, new_id};
 
 const PIPE_BYTES: usize = 64 << 10;
-/// What every container has of its machine.
+/// Host paths mounted into every container.
 const SHARED: [&str; 1] = ["/dev"];
 const FOLDERS: &str = "/etc /home /opt /root /run /srv /tmp /usr/bin /usr/local/bin /usr/sbin /var/lib /var/log /var/tmp";
 const RUN_MODE: u32 = 0o755;
-/// What runc says that it could not start ends so.
+/// The exit code when runc cannot start the process.
 const NOT_STARTED: i32 = 128;
 
 /// There is no such program in the container.
 pub(crate) struct NotFound(String);
 
 impl NotFound {
-    /// As runc says it.
+    /// runc's error message.
     pub(crate) fn text(&self) -> String {
         let word = &self.0;
         match word.contains('/') {
@@ -33,7 +33,7 @@ impl NotFound {
     }
 }
 
-/// Starts a container. One whose program is not there has ended at once.
+/// Starts a container. It exits immediately if its executable is missing.
 pub(crate) fn start(kernel: &Rc<dyn Kernel>, runtime: &Rc<Runtime>, wish: Wish) -> Rc<Container> {
     let id = new_id(&**kernel);
     let root = Rc::new(root(&**kernel, &id, &wish));
@@ -79,7 +79,7 @@ pub(crate) fn start(kernel: &Rc<dyn Kernel>, runtime: &Rc<Runtime>, wish: Wish) 
     container
 }
 
-/// Lets it run, and writes down what it says and how it ends.
+/// Runs the process, logging its output and recording its exit.
 fn follow(
     kernel: &Rc<dyn Kernel>,
     runtime: &Rc<Runtime>,
@@ -103,7 +103,7 @@ fn follow(
     let watch = begin(process, &container.wish);
     kernel.clone().executor().spawn(async move {
         let end = watch.await;
-        // Whatever else ran in it ends with its first process.
+        // Other processes in the container die with its init process.
         kernel.signal_tree(ended.pid, posix::SIGKILL);
         let code = end.status();
         let why = if code == 0 { "Completed" } else { "Error" };
@@ -113,7 +113,7 @@ fn follow(
     });
 }
 
-/// The process itself: a program of the lab's, or one that is only there.
+/// Starts the process: a real lab program or a stub service.
 fn begin(process: Process, wish: &Wish) -> Watch {
     let Holds::Service(service) = &wish.image.holds else { return process.run() };
     let service = *service;
@@ -151,7 +151,7 @@ fn inside(
     let wish = &container.wish;
     let first = words.first().map(String::as_str).unwrap_or_default();
     if !wish.image.has(first) {
-        // It was never one.
+        // Release the process table entry.
         drop(proc.watch(Box::pin(async { NOT_STARTED })));
         return Err(NotFound(first.into()));
     }
@@ -172,7 +172,7 @@ fn inside(
     })
 }
 
-/// Its own files, and what it has of the machine.
+/// Builds the container's root filesystem and mounts.
 fn root(kernel: &dyn Kernel, id: &str, wish: &Wish) -> Root {
     let files = kernel.files();
     let folder = format!("{ROOTS}/{id}/rootfs");
@@ -192,7 +192,7 @@ fn root(kernel: &dyn Kernel, id: &str, wish: &Wish) -> Root {
         .map(|path| Mount { inside: (*path).into(), outside: (*path).into() })
         .collect();
     mounts.extend(wish.mounts.iter().cloned());
-    // What is mounted stands in the folder above it.
+    // Create the mount points, so that they show up in directory listings.
     for mount in &mounts {
         let place = path::join(&folder, &mount.inside[1..]);
         let _ = match files.is_dir(&mount.outside) {
@@ -205,7 +205,7 @@ fn root(kernel: &dyn Kernel, id: &str, wish: &Wish) -> Root {
     Root { folder: folder.as_str().into(), mounts, host_name: wish.host_name.clone() }
 }
 
-/// Ends a container: first it is asked, then it must.
+/// Stops a container with SIGTERM, then SIGKILL after the grace period.
 pub(crate) async fn stop(
     kernel: &Rc<dyn Kernel>,
     runtime: &Runtime,

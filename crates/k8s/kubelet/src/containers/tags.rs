@@ -1,14 +1,15 @@
-//! Which tags a registry has: versions up to the newest major one, and names that move with them.
+//! Decides which tags exist: versions up to the newest major one, and floating tags such as
+//! `latest`.
 //!
-//! Left out: whether each single version was ever released. What people mistype is nearly always
-//! a version that is far too high, or a word that no image has.
+//! It does not check that a specific version was released. Typos nearly always produce a version
+//! that is far too high, or a word that no image uses.
 
-/// The newest that this lab's programs are of.
+/// The Kubernetes minor version of the lab's programs.
 const KUBERNETES_MINOR: u32 = 37;
-/// No project counts further before it begins anew, save by slips such as `1.161`.
+/// A higher minor version is assumed to be a typo, such as `1.161`.
 const MINOR_MAX: u32 = 99;
 
-/// What stands for a version, or after it for what an image is built on.
+/// Words used as floating tags or as variant suffixes.
 const WORDS: &[&str] = &[
     "alpine",
     "apache",
@@ -67,7 +68,7 @@ const WORDS: &[&str] = &[
     "unstable",
     "xenial",
 ];
-/// What a version that is not done ends with, or a mended one.
+/// Pre-release and update suffixes.
 const STAGES: &[&str] = &["alpha", "b", "beta", "rc", "u"];
 
 /// Whether an image whose newest major version is `major` has this tag.
@@ -102,7 +103,7 @@ fn is_version(word: &str, major: u32) -> bool {
         && (stage.is_empty() || STAGES.contains(&name))
 }
 
-/// `20260127`, as builds of a development branch are called.
+/// A date tag such as `20260127`, used for development builds.
 fn is_day(word: &str) -> bool {
     word.len() == 8 && word.starts_with("20") && word.bytes().all(|it| it.is_ascii_digit())
 }
@@ -118,7 +119,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn slips_are_found_and_true_tags_are_not() {
+    fn mistyped_tags_are_rejected_and_real_ones_accepted() {
         for (major, tags) in [
             (
                 1,
@@ -141,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn kubernetes_writes_its_versions_in_full() {
+    fn kubernetes_tags_need_a_full_version() {
         assert!(is_of_kubernetes("v1.11.3") && is_of_kubernetes("v1.37.2"));
         for wrong in ["1.37.2", "v1.37", "v1.99.0", "v2.0.0", "latest", "v1.37.x"] {
             assert!(!is_of_kubernetes(wrong), "{wrong}");

@@ -1,8 +1,8 @@
-//! What is wrong with a static pod (`pkg/apis/core/validation`, `pkg/api/pod`).
+//! Validates static pods (`pkg/apis/core/validation`, `pkg/api/pod`).
 //!
-//! These are the rules that a slip of the keyboard breaks: names, images, volumes and their mounts. The API server has
-//! more of them, which the pod's mirror meets. And as a static pod may have to run before there is an API server, it may
-//! name no object of it.
+//! It covers the rules that typos break: names, images, volumes and mounts. The API server applies
+//! more rules to the mirror pod. A static pod may have to run before the API server does, so it may
+//! not reference API objects.
 
 use apimachinery::Value;
 use apimachinery::selector::names;
@@ -22,7 +22,7 @@ const HOST_PATHS: [&str; 8] = [
     "Socket",
 ];
 
-/// The error is what the kubelet says of the pod.
+/// The error is the kubelet's log message.
 pub(super) fn check(pod: &Value) -> Result<(), String> {
     let mut causes = Causes::default();
     causes.of_spec(pod);
@@ -64,7 +64,7 @@ impl Causes {
         }
     }
 
-    /// What volumes and containers are called; no two are called the same.
+    /// Validates a volume or container name: a DNS label that must be unique.
     fn label<'v>(&mut self, of: &'v Value, path: &str, seen: &mut Vec<&'v str>) {
         let (name, field) = (text(of, "name"), format!("{path}.name"));
         if name.is_empty() {
@@ -124,7 +124,7 @@ impl Causes {
     }
 }
 
-/// The first kind of object that a pod asks the API server for.
+/// The first API resource that a pod references.
 fn reference(spec: &Value) -> Option<&'static str> {
     if !text(spec, "serviceAccountName").is_empty() {
         return Some("serviceaccounts");

@@ -33,7 +33,7 @@ fn a_comment_leaves_a_pod_as_it_is() {
 }
 
 #[test]
-fn what_is_wrong_is_said_as_the_real_kubelet_does() {
+fn manifest_errors_match_the_real_kubelet() {
     let no_mounts = "invalid pod: [spec.containers[0].volumeMounts[0].name: Not found: \"certs\" \
                      spec.containers[0].volumeMounts[1].name: Not found: \"data\"]";
     let twice = "invalid pod: [spec.containers[0].volumeMounts[1].mountPath: Invalid value: \"/certs\": must be unique]";

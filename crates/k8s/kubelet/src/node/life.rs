@@ -1,5 +1,4 @@
-//! What a kubelet writes of its node: that it is there, how it is, and again and again that it lives
-//! (`kubelet_node_status.go`, `nodelease`).
+//! Node registration, node status and Lease heartbeats (`kubelet_node_status.go`, `nodelease`).
 
 use std::rc::Rc;
 
@@ -11,21 +10,21 @@ use serde_json::json;
 use super::{Node, RETRY_US};
 use crate::klog::log;
 
-/// How long it waits for an answer (`nodeStatusUpdateFrequency`).
+/// The request timeout (`nodeStatusUpdateFrequency`).
 const TIMEOUT_US: u64 = 10_000_000;
-/// Volumes that drivers serve, where the kubelet did so itself once.
+/// In-tree volume plugins that were migrated to CSI.
 const MIGRATED: &str = "kubernetes.io/aws-ebs,kubernetes.io/azure-disk,kubernetes.io/azure-file,kubernetes.io/cinder,\
                         kubernetes.io/gce-pd,kubernetes.io/portworx-volume,kubernetes.io/vsphere-volume";
 
-/// What belongs to a node goes with it.
+/// An owner reference to the node, for garbage collection.
 fn owner(node: &Value) -> Value {
     let meta = &node["metadata"];
     json!({ "apiVersion": "v1", "kind": "Node", "name": meta["name"], "uid": meta["uid"] })
 }
 
 impl Node {
-    /// Makes the node known, and says again and again that it lives. A node that somebody deletes stays away until its
-    /// kubelet is started anew.
+    /// Registers the node, then sends heartbeats. A deleted node is only registered again when the
+    /// kubelet restarts.
     pub(crate) async fn live(self: Rc<Self>) {
         let path = format!("/api/v1/nodes/{}", self.config.name);
         let (mut is_known, mut is_refused) = (false, false);
@@ -36,7 +35,7 @@ impl Node {
                 }
                 self.heartbeat(&path).await
             };
-            // One that gets no answer must not keep the next from being tried.
+            // A hung request must not block the next attempt.
             let told = within(&**self.kernel(), TIMEOUT_US, told).await;
             match told.unwrap_or_else(|| Err(self.unanswered(&path))) {
                 Ok(()) if !is_known => {
@@ -62,7 +61,7 @@ impl Node {
                 }
             }
             let until_us = self.kernel().now_us() + self.config.lease_s * 250_000;
-            // A network that comes is told at once.
+            // Report a change in network readiness immediately.
             let before = self.network().is_ok();
             while self.kernel().now_us() < until_us && self.network().is_ok() == before {
                 self.kernel().sleep_us(RETRY_US).await;
@@ -77,7 +76,7 @@ impl Node {
         Status::new(504, "Timeout", text)
     }
 
-    /// All that a node has before it is ready.
+    /// Creates the Node and its CSINode.
     async fn begin(&self, path: &str) -> Result<(), Status> {
         let node = self.register(path).await?;
         self.tell_drivers(&node).await
@@ -111,8 +110,8 @@ impl Node {
         }
     }
 
-    /// Which drivers of volumes the node has (`volume/csi/nodeinfomanager`): none, as the lab has none. What an older
-    /// node of that name has left goes first.
+    /// Creates the CSINode, which lists no drivers (`volume/csi/nodeinfomanager`). One left by an
+    /// older node of the same name is deleted first.
     async fn tell_drivers(&self, node: &Value) -> Result<(), Status> {
         const PATH: &str = "/apis/storage.k8s.io/v1/csinodes";
         let path = format!("{PATH}/{}", self.config.name);
@@ -138,7 +137,7 @@ impl Node {
         self.api.create(PATH, &drivers).await.map(drop)
     }
 
-    /// The lease, and the status if it is another than the last one.
+    /// Renews the Lease, and updates the status if it has changed.
     async fn heartbeat(&self, path: &str) -> Result<(), Status> {
         let node = self.api.get(path).await.map_err(|status| {
             let message =
@@ -185,7 +184,7 @@ impl Node {
                 { "type": "Hostname", "address": self.config.name },
             ],
             "capacity": size("4028920Ki", "19221248Ki"),
-            // Pods are driven away before the last 100 MiB of memory and the last tenth of the disk are taken.
+            // Capacity minus the eviction thresholds: 100 MiB of memory and 10% of the disk.
             "allocatable": size("3926520Ki", "17714302157"),
             "conditions": [
                 condition("MemoryPressure", false, "KubeletHasSufficientMemory", "kubelet has sufficient memory available"),

@@ -1,4 +1,4 @@
-//! What a container is made of: its image, its words and variables, and what it finds mounted.
+//! Prepares a container: its image, command, environment and mounts.
 
 use std::rc::Rc;
 
@@ -9,13 +9,13 @@ use crate::containers::{Image, Wish};
 use crate::node::Node;
 use crate::volumes::{self, Lacking, list, text};
 
-/// From a pod's arrival to its containers: an image is pulled meanwhile.
+/// The time it takes to pull an image.
 const PULL_US: u64 = 800_000;
-/// A new pod is looked at again soon, as its sandbox has just come.
+/// A new pod is synced again sooner, since its sandbox has just been created.
 const SOON_US: u64 = 1_000_000;
 
 impl Pod {
-    /// The image, or when to ask for it again.
+    /// Pulls the image. The error is the time of the next attempt.
     pub(super) async fn pull(
         self: &Rc<Self>,
         node: &Node,
@@ -82,7 +82,7 @@ impl Pod {
         }
     }
 
-    /// It was asked for, and nobody has it.
+    /// Whether the last pull for this container failed.
     fn lacks_image(&self, name: &str) -> bool {
         self.waiting(name).is_some_and(|(reason, _)| reason.contains("ImagePull"))
     }
@@ -101,7 +101,7 @@ impl Pod {
             words.map(|word| volumes::expanded(word, &env)).collect()
         };
         let (command, args) = (words("command"), words("args"));
-        // Arguments take the place of what an image says, and options are for its own program.
+        // `args` replace the image's command, unless they start with a flag for its program.
         let words = match (command.is_empty(), args.is_empty()) {
             (true, true) => image.entrypoint(),
             (true, false) if args[0].starts_with('-') => {

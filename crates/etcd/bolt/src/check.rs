@@ -1,20 +1,20 @@
-//! The full walk: every page in use once, every other one free (bbolt's `Tx.Check`).
+//! The consistency check: every page is either reachable exactly once or free (bbolt's `Tx.Check`).
 //!
-//! bbolt reports all that it finds; here the first fault ends the walk.
+//! bbolt reports all faults; this stops at the first.
 
 use crate::cursor::{Cursor, MAX_DEPTH, Root, Step};
 use crate::page::{BUCKET_FLAG, FREELIST_FLAG};
 use crate::{Db, Error, Fault};
 
 impl Db {
-    /// Walks through every page of every bucket, buckets inside buckets too. What passes is read by
-    /// everything else here in a time that is proportional to the file's size.
+    /// Checks every page of every bucket, including nested buckets. Every other operation on a file
+    /// that passes takes time proportional to its size.
     ///
     /// # Errors
-    /// The first fault found: pages that are broken, reached twice, both in use and free, or neither,
-    /// and keys that do not ascend.
+    /// The first fault found: pages that are broken, reached twice, both in use and free, or
+    /// neither, and keys that do not ascend.
     pub fn check(&self) -> Result<(), Error> {
-        // As many bytes as the file has pages, which are all there.
+        // One byte per page; `open` has checked that the file really has this many.
         let mut pages = Pages { db: self, uses: vec![Use::None; self.high_water() as usize] };
         pages.uses.iter_mut().take(2).for_each(|meta| *meta = Use::Reached);
         let listed = self.meta().freelist.is_some();
@@ -84,8 +84,7 @@ impl<'a> Pages<'a> {
         Ok(())
     }
 
-    /// Takes note of a page in use and of those that it runs over to, which are all below the high
-    /// water mark.
+    /// Marks a page and its overflow pages as reached. All of them are below the high water mark.
     fn reach(&mut self, id: u64, pages: u64) -> Result<(), Error> {
         for id in id..id + pages {
             let state = &mut self.uses[id as usize];

@@ -1,19 +1,19 @@
-//! A walk through one tree, in the order of its keys: pages as they are entered, elements as they come.
+//! Iterates over one tree in key order, yielding each page as it is entered and each leaf element.
 //!
-//! It ends, whatever the bytes say: all pages that it enters together are no more than the file has,
-//! and it goes no deeper than [`MAX_DEPTH`]. What it reads is as long as the file at most.
+//! It terminates on any input: it enters no more pages than the file has and goes no deeper than
+//! [`MAX_DEPTH`], so it reads at most the length of the file.
 
 use std::cmp::Ordering;
 
 use crate::page::{BRANCH_FLAG, BUCKET_HEADER_BYTES, Element, LEAF_FLAG, Page, u64_at};
 use crate::{Db, Error, Fault};
 
-/// Trees of bbolt double with every level, and etcd's have no buckets inside buckets.
+/// bbolt's trees at least double with every level, and etcd nests no buckets.
 pub(crate) const MAX_DEPTH: usize = 64;
 
-/// What is met.
+/// An item that the cursor yields.
 pub(crate) enum Step<'a> {
-    /// A page is entered, which is so many pages long.
+    /// A page is entered; `pages` is its length, including overflow pages.
     Page { id: u64, pages: u64 },
     /// An element of a leaf.
     Item(Element<'a>),
@@ -27,15 +27,15 @@ pub(crate) enum Root<'a> {
     Inline(&'a [u8]),
 }
 
-/// Where a walk is.
+/// The state of an iteration.
 pub(crate) struct Cursor<'a> {
     db: &'a Db,
-    /// What is to be entered next.
+    /// The next node to enter.
     ahead: Option<Root<'a>>,
     stack: Vec<Frame<'a>>,
     /// Pages that may still be entered.
     budget: u64,
-    /// What the next key must be greater than, or equal to when it stood in a branch.
+    /// The lower bound for the next key: exclusive, or inclusive if it came from a branch.
     floor: &'a [u8],
     floor_in_branch: bool,
 }
@@ -43,12 +43,12 @@ pub(crate) struct Cursor<'a> {
 struct Frame<'a> {
     page: Page<'a>,
     next: u16,
-    /// Where the elements so far end in the page.
+    /// The offset in the page at which the previous element's data ends.
     used: usize,
 }
 
 impl<'a> Root<'a> {
-    /// Where the bucket begins that is the value `value`.
+    /// The root of the bucket that `value` describes.
     pub(crate) fn of_bucket(value: &'a [u8]) -> Result<Root<'a>, Error> {
         let (head, inline) =
             value.split_at_checked(BUCKET_HEADER_BYTES).ok_or(Error::IncompatibleValue)?;

@@ -1,4 +1,4 @@
-//! A file to read: its buckets, and the pairs in them.
+//! Read access to a file's buckets and their pairs.
 
 use bytes::Bytes;
 
@@ -18,18 +18,18 @@ pub struct Db {
 /// A bucket of the root.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Bucket {
-    /// Its name, a part of the file.
+    /// Its name, as a slice of the file.
     pub name: Bytes,
     value: Bytes,
 }
 
 impl Db {
-    /// Opens a file, or a snapshot with what follows its last page. Only the meta pages are looked at
-    /// here, so that opening takes no time; the rest is checked where it is read.
+    /// Opens a file, or a snapshot with data after its last page. Only the meta pages are read, so
+    /// opening is cheap; other pages are checked when they are read.
     ///
     /// # Errors
-    /// bbolt's own for a file without a valid meta page, and [`Error::FileTooSmall`] for one that is
-    /// cut.
+    /// bbolt's errors for a file without a valid meta page, and [`Error::FileTooSmall`] for a
+    /// truncated one.
     pub fn open(file: Bytes) -> Result<Db, Error> {
         let (meta, sums) = Meta::find(&file)?;
         Ok(Db { file, meta, sums })
@@ -38,7 +38,7 @@ impl Db {
     /// Buckets in the order of their names.
     ///
     /// # Errors
-    /// When the root is broken, or holds something else than buckets.
+    /// The root is corrupt or contains an entry that is not a bucket.
     pub fn buckets(&self) -> Result<Vec<Bucket>, Error> {
         let mut found = vec![];
         let mut cursor = Cursor::new(self, Root::Page(self.meta.root));
@@ -62,11 +62,11 @@ impl Db {
         Ok(self.buckets()?.into_iter().find(|bucket| bucket.name == name))
     }
 
-    /// The pairs of a bucket of this file, in the order of their keys. As in bbolt's `ForEach`, a
-    /// bucket inside it is a key without a value.
+    /// The pairs of a bucket of this file, in key order. As in bbolt's `ForEach`, a nested bucket
+    /// appears as a key without a value.
     ///
     /// # Errors
-    /// When the bucket's header is broken; what is broken further on is an item.
+    /// The bucket's header is corrupt. Later errors are yielded as items.
     pub fn pairs<'a>(&'a self, bucket: &'a Bucket) -> Result<Pairs<'a>, Error> {
         let root = bucket.root()?;
         let memory = match root {
@@ -76,14 +76,14 @@ impl Db {
         Ok(Pairs { memory, cursor: Cursor::new(self, root) })
     }
 
-    /// Whether every page is still what [`crate::Writer`] left. It costs one pass over the file.
+    /// Checks that no page has changed since [`crate::Writer`] wrote it, in one pass over the file.
     pub fn verify(&self) -> Sum {
         let size = self.page_size();
         meta::verify(&self.file[2 * size..self.meta.high_water as usize * size], self.sums)
     }
 
-    /// The size of all pages in bytes, which `snapshot status` calls total size. A file may be longer:
-    /// bbolt lets it grow ahead, and a snapshot ends with a sum.
+    /// The size of all pages in bytes, which `snapshot status` calls total size. A file may be
+    /// longer: bbolt preallocates, and a snapshot ends with a checksum.
     pub fn size_bytes(&self) -> u64 {
         self.meta.high_water * u64::from(self.meta.page_size_bytes)
     }
@@ -128,7 +128,7 @@ impl Bucket {
     }
 }
 
-/// Pairs of key and value, which share the file's memory and keep it. An error is the last item.
+/// An iterator over keys and values, which are shared slices of the file. It ends after an error.
 pub struct Pairs<'a> {
     memory: &'a Bytes,
     cursor: Cursor<'a>,

@@ -1,5 +1,4 @@
-//! What can be wrong with a file, or with what is to be written into one; in bbolt's words where it has
-//! any.
+//! Errors in reading or writing a file, with bbolt's messages where it has them.
 
 use std::fmt;
 
@@ -10,15 +9,15 @@ pub enum Error {
     Invalid,
     /// The meta page is of another version of the format.
     VersionMismatch,
-    /// The meta page does not match its sum.
+    /// The meta page does not match its checksum.
     Checksum,
     /// The file ends before its pages do.
     FileTooSmall,
-    /// A page is not what it must be where it is.
+    /// A page is invalid.
     Page { id: u64, fault: Fault },
-    /// An entry of the root is no bucket, or a bucket's header is cut.
+    /// An entry of the root is not a bucket, or a bucket's header is truncated.
     IncompatibleValue,
-    /// A key of the bucket `key` is no revision (`snapshot status` of etcd panics there).
+    /// A key in the bucket `key` is not a revision (etcd's `snapshot status` panics on this).
     NotARevision,
     /// A key to be written is empty.
     KeyRequired,
@@ -33,20 +32,20 @@ pub enum Error {
     BucketNotFound,
     /// A bucket or key to be written does not come after the one before it, in the order of bytes.
     OutOfOrder,
-    /// The page size asked for is no power of two between 1 KiB and 64 KiB.
+    /// The requested page size is not a power of two between 1 KiB and 64 KiB.
     PageSize,
 }
 
-/// What is wrong with a page.
+/// The reason that a page is invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
-    /// It, or where it runs over to, lies outside of the file's pages.
+    /// It or one of its overflow pages is outside the file.
     OutOfBounds,
-    /// It says that it is another page.
+    /// Its header has a different page id.
     WrongId,
-    /// It is no page of the kind that belongs here.
+    /// It has the wrong type for its position.
     InvalidType,
-    /// An element of it lies outside of it, over another element, or has no key.
+    /// An element is outside the page, overlaps another, or has no key.
     Element,
     /// Keys do not ascend, within it or from page to page.
     KeyOrder,

@@ -1,20 +1,19 @@
-//! bbolt's file format, in which etcd keeps its backend and its snapshots: bytes in, buckets out, and
-//! back (N2, N3, N8).
+//! Reads and writes bbolt's file format, which etcd uses for its backend and its snapshots.
 //!
-//! A file is pages of one size. Pages 0 and 1 are metas, of which the valid one with the higher
-//! transaction id counts: it names the root, the list of free pages and how many pages there are (the
-//! high water mark). A bucket is a B+tree of branch and leaf pages; one too large for its page runs
-//! over into the pages behind it. The root is a bucket of buckets, and a small bucket lies inline in
-//! the leaf that names it.
+//! A file consists of pages of one size. Pages 0 and 1 are meta pages, and the valid one with the
+//! higher transaction id is current: it names the root, the freelist and the number of pages (the
+//! high water mark). A bucket is a B+tree of branch and leaf pages; a node too large for one page
+//! continues in overflow pages. The root is a bucket of buckets, and a small bucket is stored
+//! inline in its parent's leaf.
 //!
-//! [`Db`] reads any such file, also a foreign or broken one: nothing is believed that was not checked,
-//! no page is entered twice, and nothing is copied. [`Writer`] makes the file that etcd's
-//! defragmentation would make of the same entries, and adds free pages where they are wanted. bbolt guards only its meta pages with a sum, so the
-//! writer leaves one over everything else where bbolt does not look ([`Db::verify`]).
+//! [`Db`] reads any such file, even a foreign or corrupt one: everything is validated before use,
+//! no page is entered twice, and nothing is copied. [`Writer`] produces the file that etcd's
+//! defragmentation would produce from the same entries, and adds free pages on request. bbolt has
+//! checksums only for its meta pages, so the writer stores one for all other pages in space that
+//! bbolt ignores ([`Db::verify`]).
 //!
-//! Left out: transactions on an existing file (a free list is read to check it, never to allocate from
-//! it), looking up a key, writing buckets inside buckets, sequences of buckets, and what bbolt reports
-//! beyond the first fault.
+//! Left out: transactions on an existing file (a freelist is checked but never allocated from), key
+//! lookup, writing nested buckets, bucket sequences, and reporting more than the first fault.
 
 mod check;
 mod cursor;
@@ -32,7 +31,7 @@ pub use meta::Sum;
 pub use status::SnapshotStatus;
 pub use write::{Writer, write};
 
-/// The page size of files written on machines with pages of that size, in bytes; and of ours.
+/// The page size that this crate writes by default, in bytes; bbolt uses the machine's.
 pub const PAGE_SIZE_BYTES: u32 = 4096;
 
 /// The longest key that bbolt takes, in bytes.

@@ -1,8 +1,8 @@
-//! Meta pages: where a file begins, and the sum that ours carry beside.
+//! Meta pages, and the extra checksum that our writer stores in them.
 //!
-//! Mirrors bbolt's `meta` and how its `Open` finds the page size. Behind the 64 bytes of that
-//! structure bbolt leaves the page empty, and it writes a meta page always whole. So a magic and a sum
-//! there live exactly as long as the state that they were made for.
+//! Mirrors bbolt's `meta` and the way its `Open` finds the page size. bbolt leaves the page empty
+//! after the 64 bytes of that structure and always rewrites a meta page in full. A magic number and
+//! checksum stored there therefore last exactly as long as the state that they describe.
 
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -11,48 +11,48 @@ use crate::{Error, PAGE_SIZE_BYTES};
 
 const MAGIC: u32 = 0xED0C_DAED;
 const VERSION: u32 = 2;
-/// The meta structure without its sum, in bytes.
+/// The size of the meta structure without its checksum, in bytes.
 const SUMMED_BYTES: usize = 56;
-/// Where the meta structure ends in its page, and ours begins.
+/// The offset at which bbolt's meta structure ends and our checksum begins.
 const META_END: usize = PAGE_HEADER_BYTES + SUMMED_BYTES + 8;
 /// Two meta pages and a root.
 const MIN_PAGES: u64 = 3;
 const SUM_MAGIC: &[u8; 8] = b"lab-xxh3";
-/// What bbolt reads at once to look for a meta page, in bytes.
+/// The number of bytes that bbolt reads to probe for a meta page.
 const PROBE_BYTES: usize = 0x1000;
 const MIN_PAGE_SIZE_BYTES: u32 = 1024;
 /// The largest page size that bbolt looks for, in bytes.
 const MAX_PAGE_SIZE_BYTES: u32 = MIN_PAGE_SIZE_BYTES << 14;
-/// The free list's page in a file that has none, as etcd's since 3.4.
+/// The freelist page id of a file without a freelist, as etcd writes since 3.4.
 pub(crate) const NO_FREELIST: u64 = u64::MAX;
 
-/// Whether a file is still what was written.
+/// The result of verifying a file's checksum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sum {
     /// Every page is as our writer left it.
     Good,
     /// A page has changed since.
     Bad,
-    /// bbolt wrote the file, or has written to it since; it cannot be said.
+    /// bbolt wrote or has since modified the file, so there is no checksum.
     Absent,
 }
 
-/// What a meta page says.
+/// The contents of a meta page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Meta {
     pub(crate) page_size_bytes: u32,
     pub(crate) root: u64,
-    /// The page of the list of free pages.
+    /// The page of the freelist.
     pub(crate) freelist: Option<u64>,
-    /// The first page that is not the file's any more.
+    /// The id of the first page past the end of the database.
     pub(crate) high_water: u64,
     pub(crate) txid: u64,
-    /// Ours: the sum of all pages behind the metas.
+    /// Our extension: the checksum of all pages after the meta pages.
     sum: Option<u64>,
 }
 
 impl Meta {
-    /// The one that counts, and the sums that say something about what it names.
+    /// Returns the current meta page and the checksums that apply to its state.
     pub(crate) fn find(file: &[u8]) -> Result<(Meta, [Option<u64>; 2]), Error> {
         let page_size_bytes = page_size(file)?;
         let size = page_size_bytes as usize;
@@ -109,8 +109,7 @@ impl Meta {
     }
 }
 
-/// Looks for the page size as bbolt does: in the first meta page, else in a second one wherever it may
-/// be.
+/// Finds the page size as bbolt does: from the first meta page, or else by probing for the second.
 fn page_size(file: &[u8]) -> Result<u32, Error> {
     let probe = file.get(..PROBE_BYTES).ok_or(Error::Invalid)?;
     let places = (0..=14).map(|shift| 1024_usize << shift);
@@ -122,9 +121,9 @@ fn page_size(file: &[u8]) -> Result<u32, Error> {
     if fits { Ok(size) } else { Err(Error::Invalid) }
 }
 
-/// Writes both meta pages into `file`, which begins with room for them. `sum` is that of all pages
-/// behind them, up to `high_water`. The second counts, as it has the higher transaction id; bbolt's next
-/// transaction takes the place of the first.
+/// Writes both meta pages into the space reserved at the start of `file`. `sum` covers all later
+/// pages, up to `high_water`. The second meta page is current because it has the higher transaction
+/// id; bbolt's next transaction overwrites the first.
 pub(crate) fn seal(
     file: &mut [u8],
     page_size_bytes: u32,
@@ -149,9 +148,9 @@ pub(crate) fn seal(
     }
 }
 
-/// What the sums of a file say about its pages from the third to the high water mark.
+/// Verifies the pages from the third up to the high water mark against the checksums.
 ///
-/// One sum that fits is enough: what is rotten then is the other.
+/// One matching checksum is enough: the other one must then be the corrupt part.
 pub(crate) fn verify(pages: &[u8], sums: [Option<u64>; 2]) -> Sum {
     if sums == [None, None] {
         return Sum::Absent;

@@ -1,8 +1,8 @@
-//! One page, as bytes: its header and its elements, each checked against where the page ends.
+//! Parses one page: its header and its elements, each checked against the page's bounds.
 //!
-//! bbolt writes the keys and values of a page in the order of its elements, without holes. Here an
-//! element may not begin before its predecessor ends: so no page says more than its own length, however
-//! many elements it claims to have.
+//! bbolt writes the keys and values of a page contiguously, in element order. Here an element may
+//! not begin before its predecessor ends, so a page never yields more bytes than its length,
+//! however many elements it claims to have.
 
 use crate::{Error, Fault};
 
@@ -18,10 +18,10 @@ pub(crate) const FREELIST_FLAG: u16 = 0x10;
 /// On an element of a leaf: the value is a bucket.
 pub(crate) const BUCKET_FLAG: u32 = 0x01;
 
-/// What a bucket's value begins with: the page of its root (0: its leaf follows here) and a sequence.
+/// The header of a bucket's value: its root page (0 if the leaf follows inline) and a sequence.
 pub(crate) const BUCKET_HEADER_BYTES: usize = 16;
 
-/// A page with all that it runs over to.
+/// A page together with its overflow pages.
 #[derive(Clone, Copy)]
 pub(crate) struct Page<'a> {
     pub(crate) id: u64,
@@ -46,7 +46,7 @@ impl<'a> Element<'a> {
 }
 
 impl<'a> Page<'a> {
-    /// The page that `bytes` are, which is called `id`.
+    /// Parses `bytes` as the page with this id.
     pub(crate) fn new(id: u64, bytes: &'a [u8]) -> Result<Page<'a>, Error> {
         if bytes.len() < PAGE_HEADER_BYTES {
             return Err(Error::Page { id, fault: Fault::OutOfBounds });
@@ -58,7 +58,7 @@ impl<'a> Page<'a> {
         Ok(Page { id, flags, count, bytes })
     }
 
-    /// The leaf of an inline bucket, which has no number of its own.
+    /// The leaf of an inline bucket, which has no page id.
     pub(crate) fn inline(bytes: &'a [u8]) -> Result<Page<'a>, Error> {
         let page = Page::new(0, bytes)?;
         if page.flags == LEAF_FLAG { Ok(page) } else { Err(page.fault(Fault::InvalidType)) }
@@ -83,7 +83,7 @@ impl<'a> Page<'a> {
         } else {
             (u32_at(head, 0), u32_at(head, 4), u32_at(head, 8), u32_at(head, 12), 0)
         };
-        // In 64 bits: three numbers of 32 bits and a place in memory cannot overflow there.
+        // Use 64 bits, in which three 32-bit numbers plus an offset cannot overflow.
         let start = at as u64 + u64::from(from);
         let middle = start + u64::from(key_len);
         let end = middle + u64::from(value_len);
@@ -95,8 +95,8 @@ impl<'a> Page<'a> {
         Ok((Element { flags, key, value, child }, end))
     }
 
-    /// The ids in a page of the list of free pages. The first tells how many there are when the count
-    /// has no room for it.
+    /// The ids in a freelist page. If the count does not fit in the header, it is stored before the
+    /// first id.
     pub(crate) fn free_ids(&self) -> Result<impl Iterator<Item = u64> + use<'a>, Error> {
         let body = &self.bytes[PAGE_HEADER_BYTES..];
         let fault = self.fault(Fault::Element);
@@ -124,7 +124,7 @@ pub(crate) fn put_header(page: &mut [u8], id: u64, flags: u16, count: u16, overf
     page[12..16].copy_from_slice(&overflow.to_le_bytes());
 }
 
-/// The number at `at`, which the caller knows to be there; likewise below.
+/// Reads the number at `at`. The caller must have checked the bounds, as for the functions below.
 pub(crate) fn u64_at(bytes: &[u8], at: usize) -> u64 {
     u64::from(u32_at(bytes, at)) | u64::from(u32_at(bytes, at + 4)) << 32
 }

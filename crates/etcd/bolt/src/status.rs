@@ -1,14 +1,14 @@
-//! What `etcdctl snapshot status` tells of a file (N8).
+//! The figures that `etcdctl snapshot status` reports for a file.
 //!
-//! As 3.4 and 3.5 count: every entry of every bucket is a key. Left out: 3.6's count of living keys and
-//! its storage version.
+//! As in 3.4 and 3.5, every entry of every bucket counts as a key. Left out: 3.6's count of live
+//! keys and its storage version.
 
 use crate::cursor::{Cursor, Step};
 use crate::{Db, Error};
 
 /// The bucket that holds revisions of keys.
 const KEY_BUCKET: &[u8] = b"key";
-/// Main revision, `_`, sub revision; behind it a mark of a tombstone.
+/// Main revision, `_`, sub revision; a tombstone marker may follow.
 const REVISION_BYTES: usize = 17;
 
 /// The four figures of `snapshot status`.
@@ -22,7 +22,7 @@ pub struct SnapshotStatus {
     pub total_key: u64,
     /// All pages, in bytes.
     pub total_size_bytes: u64,
-    /// The storage version that the file says it is of; for who knows how to find it, empty here.
+    /// The file's storage version. Left empty here, for the caller to fill in.
     pub version: String,
 }
 

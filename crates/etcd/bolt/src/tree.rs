@@ -1,7 +1,8 @@
-//! Building one tree from pairs that come in order: full nodes leave at the front, level by level.
+//! Builds one B+tree from sorted pairs, writing out full nodes level by level.
 //!
-//! Nodes are split where bbolt's `node.split` would split them if it had all pairs at once, so a tree
-//! is what a defragmentation leaves behind. Only as much waits here as the split needs to see.
+//! Nodes are split where bbolt's `node.split` would split them if it had all pairs at once, so the
+//! tree matches the result of a defragmentation. Only as many elements are buffered as the split
+//! needs.
 
 use crate::Error;
 use crate::page::{
@@ -12,19 +13,19 @@ use crate::page::{
 const UNSPLIT_ELEMENTS: usize = 4;
 const MIN_ELEMENTS: usize = UNSPLIT_ELEMENTS / 2;
 
-/// The file as far as it is written: whole pages.
+/// The pages written so far.
 #[derive(Clone)]
 pub(crate) struct File {
     pub(crate) bytes: Vec<u8>,
     pub(crate) page_size_bytes: u32,
-    /// Pages that another writer has written; they lie behind the fixed ones.
+    /// The number of pages, directly after the fixed ones, that an earlier writer already wrote.
     pub(crate) left_out: u64,
 }
 
-/// A tree whose pairs are still to come.
+/// A tree under construction.
 #[derive(Clone)]
 pub(crate) struct Tree {
-    /// Leaves first, then branches; the last one's nodes are not named by any other yet.
+    /// Leaves first, then branches; the last level has no parent yet.
     levels: Vec<Level>,
 }
 
@@ -48,7 +49,7 @@ impl Tree {
         Tree { levels: vec![Level::default()] }
     }
 
-    /// Adds a pair, whose key the caller knows to follow.
+    /// Adds a pair. The caller ensures that keys ascend.
     pub(crate) fn put(
         &mut self,
         file: &mut File,
@@ -61,7 +62,7 @@ impl Tree {
         Ok(())
     }
 
-    /// Ends the tree: the page of its root.
+    /// Finishes the tree and returns its root page.
     pub(crate) fn finish(mut self, file: &mut File) -> u64 {
         let mut at = 0;
         loop {
@@ -77,8 +78,8 @@ impl Tree {
         }
     }
 
-    /// The value that describes this tree as a bucket: with its leaf in it when that is no longer than
-    /// a quarter of a page, else with the page of its root.
+    /// The bucket value for this tree: its leaf inline if that fits in a quarter of a page,
+    /// otherwise its root page id.
     pub(crate) fn into_bucket(self, file: &mut File) -> Vec<u8> {
         let inline = self.levels.len() == 1 && self.levels[0].size() <= file.size() / 4;
         let mut value = vec![0; BUCKET_HEADER_BYTES];
@@ -91,7 +92,7 @@ impl Tree {
         value
     }
 
-    /// Lets the full nodes of the leaves go, and then those above them.
+    /// Writes out full leaf nodes, then full nodes on the levels above.
     fn settle(&mut self, file: &mut File) {
         for at in 0.. {
             let before = file.bytes.len();
@@ -124,8 +125,8 @@ impl File {
 
 impl Level {
     fn push(&mut self, flags: u32, key: &[u8], value: &[u8]) -> Result<(), Error> {
-        // Positions in a page have 32 bits. Half of that is far more than elements and keys that wait
-        // take together.
+        // Offsets in a page have 32 bits. Half of that range is far more than the buffered elements
+        // and keys need.
         let most = u32::MAX as usize / 2;
         if self.data.len() > most || value.len() > most {
             return Err(Error::ValueTooLarge);
@@ -141,18 +142,18 @@ impl Level {
         self.data.extend_from_slice(value);
     }
 
-    /// What all that waits would take as one node.
+    /// The size of all buffered elements as one node.
     fn size(&self) -> usize {
         PAGE_HEADER_BYTES + self.elements.len() * ELEMENT_BYTES + self.data.len()
     }
 
-    /// How many elements the first node gets if what waits is too much for one; and whether that stays
-    /// so whatever is still to come.
+    /// If the buffered elements exceed one node, returns how many go into the first, and whether
+    /// that split is final regardless of later elements.
     fn split(&self, page_size: usize) -> Option<(usize, bool)> {
         if self.elements.len() <= UNSPLIT_ELEMENTS || self.size() < page_size {
             return None;
         }
-        // etcd has its pages filled to nine tenths.
+        // etcd fills its pages to 90%.
         let threshold = page_size * 9 / 10;
         let last = self.elements.len() - MIN_ELEMENTS - 1;
         let mut size = PAGE_HEADER_BYTES;
@@ -165,7 +166,7 @@ impl Level {
         Some((last, false))
     }
 
-    /// Moves the first elements into a page of their own, and what they run over to.
+    /// Moves the first `count` elements into a new page, with overflow pages as needed.
     fn write(&mut self, file: &mut File, count: usize, branch: bool) -> u64 {
         let (start, page_size) = (file.bytes.len(), file.size());
         let data = self.render(&mut file.bytes, count, branch);
@@ -180,8 +181,8 @@ impl Level {
         id
     }
 
-    /// Appends the first elements as a page without a number to `out`: how many bytes of `data` they
-    /// have.
+    /// Appends the first `count` elements to `out` as a page without an id. Returns the number of
+    /// bytes of `data` that they use.
     fn render(&self, out: &mut Vec<u8>, count: usize, branch: bool) -> usize {
         let start = out.len();
         let elements = &self.elements[..count];

@@ -1,11 +1,11 @@
-//! A file of buckets: compact, as etcd's defragmentation leaves it behind, or with free pages.
+//! Writes a file of buckets: compact, as after etcd's defragmentation, or padded with free pages.
 //!
-//! Two meta pages, an empty list of free pages, then the trees of the buckets, and last the root's. The
-//! same pairs make the same bytes. Free pages follow at the end; a file that has any says that it has no
-//! list of them, as etcd's own since 3.4: bbolt looks for them when it opens it.
+//! The layout is two meta pages, an empty freelist, the buckets' trees, and finally the root's
+//! tree. The same pairs give the same bytes. Free pages come at the end. A file that has any is
+//! marked as having no freelist, like etcd's since 3.4, so bbolt scans for them on opening.
 //!
-//! Pages depend on nothing that comes after them. So a file that begins with the same pairs as another
-//! needs only its own pages to be written ([`Writer::onward`]).
+//! A page never depends on later pages, so a file that begins with the same pairs as another needs
+//! only its new pages written ([`Writer::onward`]).
 
 use std::ops::Range;
 
@@ -27,7 +27,7 @@ const PAGE_SIZES_BYTES: std::ops::RangeInclusive<u32> = 1024..=65536;
 #[derive(Clone)]
 pub struct Writer {
     file: File,
-    /// Over all pages behind the metas, and how many bytes of `file` are in it.
+    /// The checksum of all pages after the meta pages, and how many bytes of `file` it has covered.
     sum: Xxh3,
     summed_bytes: usize,
     /// Names of buckets with their values.
@@ -36,7 +36,7 @@ pub struct Writer {
     bucket: Option<Tree>,
     last_key: Vec<u8>,
     failed: Option<Error>,
-    /// The file is to be at least so long.
+    /// The minimum size of the file.
     least_bytes: u64,
 }
 
@@ -47,8 +47,8 @@ impl Default for Writer {
 }
 
 impl Writer {
-    /// A writer of a file with pages of so many bytes: bbolt takes the size that the machine has which
-    /// wrote the file first.
+    /// A writer with the given page size. bbolt uses the page size of the machine that created the
+    /// file.
     ///
     /// # Errors
     /// [`Error::PageSize`] for anything but a power of two from 1024 to 65536.
@@ -77,7 +77,7 @@ impl Writer {
         }
     }
 
-    /// The file is to be at least this long: what its buckets leave of it are free pages.
+    /// Sets the minimum size of the file; the space that the buckets do not use becomes free pages.
     pub fn grow_to(&mut self, size_bytes: u64) {
         self.least_bytes = size_bytes;
     }
@@ -85,7 +85,7 @@ impl Writer {
     /// Begins the next bucket, which may stay empty.
     ///
     /// # Errors
-    /// When the name is empty, too long, or not behind the one before.
+    /// The name is empty, too long, or does not sort after the previous one.
     pub fn bucket(&mut self, name: &[u8]) -> Result<(), Error> {
         self.end_bucket()?;
         if name.is_empty() {
@@ -111,8 +111,7 @@ impl Writer {
         }
     }
 
-    /// Another writer that goes on from here, after the same pairs, and leaves out the pages that are
-    /// written already.
+    /// A writer that continues from this point and omits the pages that are already written.
     pub fn onward(&mut self) -> Writer {
         self.add_up();
         let size = self.file.page_size_bytes as usize;
@@ -132,10 +131,10 @@ impl Writer {
         start * size..(start + self.file.left_out) * size
     }
 
-    /// The file, without what is left out of it.
+    /// Returns the file, without the range given by [`Writer::left_out`].
     ///
     /// # Errors
-    /// What was refused before.
+    /// Any earlier error of this writer.
     pub fn finish(mut self) -> Result<Vec<u8>, Error> {
         self.end_bucket()?;
         let root = std::mem::replace(&mut self.root, Tree::new()).finish(&mut self.file);
@@ -205,7 +204,7 @@ where
     writer.finish()
 }
 
-/// Whether a key (or a name) may stand behind `last`; nothing stands before the first.
+/// Checks that a key or bucket name is valid and sorts after `last`, which is empty for the first.
 fn follows(last: &[u8], key: &[u8]) -> Result<(), Error> {
     if key.is_empty() {
         return Err(Error::KeyRequired);

@@ -1,5 +1,6 @@
-//! Files that are cut, changed or made to hurt: a clear error, never a panic, and no work out of
-//! proportion to the file. bbolt has no sum over its pages, so reading must be safe without one.
+//! Truncated, corrupted or crafted files must give a clear error, never a panic or work out of
+//! proportion to their size. bbolt has no checksum over its pages, so reading must be safe without
+//! one.
 
 use bolt::{Db, Error, Fault, PAGE_SIZE_BYTES};
 use bytes::Bytes;
@@ -9,7 +10,7 @@ use proptest::prelude::*;
 use crate::support::{Content, content, numbered, open, revisions, written, written_with};
 
 const PAGE: usize = PAGE_SIZE_BYTES as usize;
-/// Where things lie in a page, and in an element of a leaf or branch.
+/// Offsets in a page, and in a leaf or branch element.
 const FLAGS: usize = 8;
 const COUNT: usize = 10;
 const OVERFLOW: usize = 12;
@@ -26,7 +27,7 @@ fn small() -> Vec<u8> {
     written(&numbered(&[("key", 500), ("lease", 3)]))
 }
 
-/// The page of `key`'s root, and of the root of all.
+/// The root page of the bucket `key`, and that of the root bucket.
 fn roots(file: &[u8]) -> (usize, usize) {
     let pages = file.len() / PAGE;
     (pages - 2, pages - 1)
@@ -36,7 +37,7 @@ fn set(file: &mut [u8], at: usize, bytes: &[u8]) {
     file[at..at + bytes.len()].copy_from_slice(bytes);
 }
 
-/// Changes a field of both meta pages, so that their own sums still hold.
+/// Changes a field of both meta pages and updates their checksums.
 fn set_meta(file: &mut [u8], at: usize, value: u64) {
     for meta in [0, PAGE] {
         set(file, meta + at, &value.to_le_bytes());
@@ -48,7 +49,7 @@ fn set_meta(file: &mut [u8], at: usize, value: u64) {
     }
 }
 
-/// Everything there is to do with a file. Tells what a full check said.
+/// Runs every read operation on a file and returns the result of the full check.
 fn read_all(file: &[u8]) -> Result<(), Error> {
     let db = Db::open(Bytes::copy_from_slice(file))?;
     db.verify();
@@ -57,7 +58,7 @@ fn read_all(file: &[u8]) -> Result<(), Error> {
     let checked = db.check();
     if checked.is_ok() {
         assert!(found.is_ok(), "what was checked is read");
-        // A key may be anything but for this.
+        // An invalid revision key is the only error that the check does not catch.
         assert!(matches!(status, Ok(_) | Err(Error::NotARevision)));
     }
     checked
@@ -71,7 +72,7 @@ fn fault(file: &[u8]) -> Option<Fault> {
 }
 
 #[test]
-fn a_file_that_is_no_database_is_told_in_bbolts_words() {
+fn an_invalid_file_fails_with_bbolts_messages() {
     let mut file = small();
     assert_eq!(read_all(&file), Ok(()));
     for junk in [&b""[..], b"junk\n", &[0; PAGE - 1], &[0; 3 * PAGE], &[0xff; 3 * PAGE]] {
@@ -103,7 +104,7 @@ fn the_meta_page_with_the_higher_transaction_counts() {
     set_meta(&mut file, 64, 2);
     set(&mut file, PAGE, &second);
     assert_eq!(content(&open(&file)), Ok(Content::new()));
-    // It rots: the older state is there still.
+    // Corrupt the newer meta page: the older state is still there.
     file[META_ROOT] ^= 1;
     assert_eq!(content(&open(&file)), Ok(wanted));
 }
@@ -121,7 +122,7 @@ fn the_page_size_is_found_in_either_meta_page() {
     for size in [0, 1, 512, 4097, 1 << 25, 1 << 31] {
         let mut file = small();
         set_meta(&mut file, 20, 2 | size << 32);
-        // The version stands before the size; so both are written again.
+        // The version precedes the page size, so both are rewritten.
         assert_eq!(read_all(&file), Err(Error::Invalid), "{size}");
     }
 }
@@ -152,7 +153,7 @@ fn a_cut_file_that_claims_to_be_whole_is_an_error() {
 }
 
 #[test]
-fn cycles_and_shared_pages_end() {
+fn cycles_and_shared_pages_are_errors() {
     let (branch, root) = roots(&small());
     let child = branch * PAGE + FIRST_ELEMENT + BRANCH_CHILD;
     for (target, wanted) in [
@@ -168,12 +169,12 @@ fn cycles_and_shared_pages_end() {
         set(&mut file, child, &target.to_le_bytes());
         assert_eq!(fault(&file), Some(wanted), "{target}");
     }
-    // Without a second element no key tells that the branch leads to itself.
+    // With a single element, key order cannot reveal that the branch points to itself.
     let mut file = small();
     set(&mut file, child, &(branch as u64).to_le_bytes());
     file[branch * PAGE + COUNT] = 1;
     assert_eq!(fault(&file), Some(Fault::MultipleReferences));
-    // Two buckets with one tree: each is read, but the file is not whole.
+    // Two buckets share one tree: each can be read, but the check fails.
     let content = numbered(&[("key", 500), ("yek", 500)]);
     let mut file = written(&content);
     let (second, root) = roots(&file);
@@ -186,7 +187,7 @@ fn cycles_and_shared_pages_end() {
 }
 
 #[test]
-fn deep_chains_end() {
+fn too_deep_trees_are_errors() {
     // Branches of one key each, one below the other, longer than any tree.
     let mut file = written(&Content::new());
     let first = file.len() / PAGE;
@@ -250,7 +251,7 @@ fn elements_outside_their_page_are_errors() {
         (element + 8, u32::MAX, Fault::Element),
         (element + 12, u32::MAX, Fault::Element),
         (element + 8, 0, Fault::Element),
-        // Over the headers, and over what comes next.
+        // Overlapping the element headers, and overlapping the next element.
         (element + 4, 16, Fault::Element),
         (element + 12, 400, Fault::Element),
         (leaf + OVERFLOW, u32::MAX, Fault::OutOfBounds),
@@ -311,7 +312,7 @@ fn the_list_of_free_pages_is_checked() {
     assert_eq!(fault(&grown(&[])), Some(Fault::UnreachableUnfreed));
     assert_eq!(read_all(&grown(&[last])), Ok(()));
     assert_eq!(fault(&grown(&[last, last])), Some(Fault::AlreadyFreed));
-    // A count too large for its field stands in the place of the first id.
+    // A count too large for its field is stored before the first id.
     let mut file = grown(&[1, last]);
     set(&mut file, 2 * PAGE + COUNT, &[0xff, 0xff]);
     assert_eq!(read_all(&file), Ok(()));
@@ -326,7 +327,7 @@ fn the_list_of_free_pages_is_checked() {
 }
 
 #[test]
-fn what_is_no_bucket_or_no_revision_is_told() {
+fn invalid_buckets_and_revisions_are_reported() {
     let (_, root) = roots(&small());
     let mut file = small();
     file[root * PAGE + FIRST_ELEMENT] = 0;
@@ -349,7 +350,7 @@ proptest! {
     ) {
         let mut file = small();
         for (at, byte) in changes {
-            // What decides lies at the pages' beginnings.
+            // The structural fields are at the start of each page.
             let at = at.index(file.len());
             file[at / PAGE * PAGE + at % PAGE % 600] = byte;
         }
@@ -360,7 +361,7 @@ proptest! {
         if let Some(high_water) = high_water {
             set_meta(&mut file, META_HIGH_WATER, high_water);
         }
-        // It may be well: a value says what it likes.
+        // The file may still be valid, since values are arbitrary.
         let _ = read_all(&file);
     }
 

@@ -1,4 +1,4 @@
-//! Round trips, the shape of what is written, rot, and what the writer refuses.
+//! Round trips, the layout of written files, corruption, and the writer's errors.
 
 use std::collections::BTreeMap;
 
@@ -26,7 +26,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(200))]
 
     #[test]
-    fn what_is_written_is_read(wanted in contents(120), shift in 0_u32..7) {
+    fn a_file_round_trips(wanted in contents(120), shift in 0_u32..7) {
         let file = written_with(1024 << shift, &wanted);
         let db = open(&file);
         prop_assert_eq!(db.page_size_bytes(), 1024 << shift);
@@ -37,7 +37,7 @@ proptest! {
     }
 
     #[test]
-    fn a_file_that_went_on_is_the_one_written_at_once(
+    fn an_incremental_write_equals_a_full_write(
         wanted in contents(120), at: prop::sample::Index, size in 0_u64..200_000,
     ) {
         let pairs: usize = wanted.values().map(|pairs| pairs.len() + 1).sum();
@@ -80,13 +80,13 @@ proptest! {
     }
 
     #[test]
-    fn rot_of_any_byte_is_found_or_harmless(wanted in contents(40), at: prop::sample::Index, bit in 0_u8..8) {
+    fn any_flipped_bit_is_detected_or_harmless(wanted in contents(40), at: prop::sample::Index, bit in 0_u8..8) {
         let mut file = written(&wanted);
         let at = at.index(file.len());
         file[at] ^= 1_u8 << bit;
         let db = open(&file);
         if at < 2 * PAGE_SIZE_BYTES as usize {
-            // The other meta page says the same.
+            // The other meta page describes the same state.
             prop_assert_eq!(content(&db), Ok(wanted));
             prop_assert_eq!(db.verify(), Sum::Good);
         } else {
@@ -158,7 +158,7 @@ fn leaves_are_filled_to_nine_tenths() {
 }
 
 #[test]
-fn small_buckets_lie_in_the_root() {
+fn small_buckets_are_inline_in_the_root() {
     // 16 of the leaf's header, then 16 of element, 8 of key and 984 of value: exactly a quarter.
     let bucket =
         |len: usize| Content::from([(b"b".to_vec(), BTreeMap::from([(vec![1; 8], vec![2; len])]))]);
@@ -170,7 +170,7 @@ fn small_buckets_lie_in_the_root() {
 }
 
 #[test]
-fn the_writer_refuses_what_bbolt_refuses() {
+fn the_writer_rejects_the_same_input_as_bbolt() {
     let key = vec![1; MAX_KEY_SIZE_BYTES as usize];
     let long = vec![1; MAX_KEY_SIZE_BYTES as usize + 1];
     let mut writer = Writer::default();
@@ -198,7 +198,7 @@ fn the_writer_refuses_what_bbolt_refuses() {
 
 #[test]
 fn a_value_that_is_too_long_is_refused_and_stays_refused() {
-    // Never touched, so the system gives no memory for it.
+    // The buffer is never touched, so the OS allocates no memory for it.
     let huge = vec![0; bolt::MAX_VALUE_SIZE_BYTES as usize + 1];
     let mut writer = Writer::default();
     writer.bucket(b"b").expect("a bucket");

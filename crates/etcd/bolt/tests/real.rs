@@ -1,5 +1,5 @@
-//! Files between us and a real etcd, where one is installed: its snapshots open here with the figures
-//! that its own etcdctl tells, and what we write from them it accepts, restores and boots from.
+//! Interoperability with a real etcd, if one is installed: its snapshots open here with the figures
+//! that its etcdctl reports, and it accepts, restores and boots from the files that we rewrite.
 
 #![allow(clippy::disallowed_methods)] // a test starts real processes and waits for them
 
@@ -17,11 +17,11 @@ use sha2::{Digest, Sha256};
 
 use crate::support::{content, open, written, written_with};
 
-/// How long a member may take to its first leader.
+/// How long a member may take to elect its first leader.
 const PATIENCE: Duration = Duration::from_secs(20);
 
 #[test]
-fn files_travel_between_a_real_etcd_and_us() {
+fn files_interoperate_with_a_real_etcd() {
     let Some(lab) = Lab::new("travel") else { return };
     let member = lab.member("first");
     fill(&member);
@@ -52,7 +52,7 @@ fn files_travel_between_a_real_etcd_and_us() {
         let restored = lab.restored(&path);
         assert_eq!(everything(&restored), everything(&member), "{name}");
         restored.etcdctl(&["put", "new", "value"], "");
-        // Now real bbolt has written to it, and what we left beside the meta pages is gone.
+        // Real bbolt has now written to the file, which erased our checksum from the meta pages.
         let db = open(&restored.stopped());
         assert_eq!((db.check(), db.verify()), (Ok(()), Sum::Absent));
     }
@@ -81,7 +81,7 @@ fn a_file_of_ours_is_as_small_as_a_defragmented_one() {
 }
 
 #[test]
-fn a_real_member_refuses_what_we_refuse() {
+fn real_etcd_rejects_the_same_invalid_files() {
     let Some(lab) = Lab::new("refuse") else { return };
     let path = lab.path("bad.db");
     let good = written(&crate::support::numbered(&[("key", 500)]));
@@ -98,7 +98,7 @@ fn a_real_member_refuses_what_we_refuse() {
     }
 }
 
-/// All sorts of things that a backend can hold.
+/// Writes every kind of data that a backend can hold.
 fn fill(member: &Member) {
     for round in 0..4 {
         let puts: String = (0..100).fold(String::new(), |mut puts, key| {
@@ -120,7 +120,7 @@ fn fill(member: &Member) {
     member.etcdctl(&["user", "grant-role", "alice", "reader"], "");
 }
 
-/// What clients see of a member: keys with their revisions, leases, users and roles.
+/// The client-visible state of a member: keys with their revisions, leases, users and roles.
 fn everything(member: &Member) -> Vec<Value> {
     let mut found = vec![];
     for command in ["get= --prefix", "lease=list", "user=get alice", "role=get reader"] {
@@ -130,7 +130,7 @@ fn everything(member: &Member) -> Vec<Value> {
         let text = member.etcdctl(&arguments, "");
         let mut value: Value = serde_json::from_str(&text).expect("JSON");
         let fields = value.as_object_mut().expect("an object");
-        // Of the cluster and of raft: a restored member is another.
+        // A restored member has different cluster and raft identifiers.
         for own in ["header", "cluster_id", "member_id", "raft_term"] {
             fields.remove(own);
         }
@@ -166,7 +166,7 @@ fn etcdctl_command(arguments: &[&str]) -> Command {
     command
 }
 
-/// Runs a command that must succeed, and gives what it printed.
+/// Runs a command that must succeed and returns its output.
 fn run(command: &mut Command, input: &str) -> String {
     command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut child = command.spawn().expect("it starts");
@@ -177,13 +177,13 @@ fn run(command: &mut Command, input: &str) -> String {
     String::from_utf8(output.stdout).expect("text")
 }
 
-/// A folder for real members, which goes with it.
+/// A temporary directory for real members, deleted on drop.
 struct Lab {
     dir: PathBuf,
 }
 
 impl Lab {
-    /// None, and a line that says so, where etcd is not installed.
+    /// Prints a notice and returns `None` if etcd is not installed.
     fn new(name: &str) -> Option<Lab> {
         let path = std::env::var_os("PATH").unwrap_or_default();
         let there = |program: &str| {
@@ -261,16 +261,16 @@ impl Member {
         run(etcdctl_command(arguments).args(["--endpoints", &self.endpoint]), input)
     }
 
-    /// Ends it: its database.
+    /// Stops the member and returns its database.
     fn stopped(mut self) -> Vec<u8> {
-        // Transactions of the backend end every 100 ms.
+        // The backend commits every 100 ms.
         std::thread::sleep(Duration::from_millis(300));
         self.end();
         fs::read(self.dir.join("member/snap/db")).expect("a database")
     }
 
     fn end(&mut self) {
-        // One that has ended by itself cannot be ended again; both is well.
+        // Killing a process that has already exited fails, which is fine.
         let _ = self.process.kill();
         let _ = self.process.wait();
     }

@@ -1,4 +1,4 @@
-//! How a member starts: what etcd's flags say, already parsed.
+//! A member's configuration: etcd's flags, already parsed.
 
 use proto::{Profile, Release};
 use serde::{Deserialize, Serialize};
@@ -12,7 +12,7 @@ pub struct PeerConfig {
     pub peer_urls: Vec<String>,
 }
 
-/// What a member that joins a running cluster learns from its peers before it starts
+/// The cluster information that a joining member fetches from its peers before it starts
 /// (`GetClusterFromRemotePeers`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Join {
@@ -22,14 +22,14 @@ pub struct Join {
     pub members: Vec<MemberInfo>,
 }
 
-/// `--auto-compaction-mode` and `--auto-compaction-retention` (K8).
+/// `--auto-compaction-mode` and `--auto-compaction-retention`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum AutoCompaction {
     #[default]
     Off,
-    /// Keeps what is younger than this, in microseconds.
+    /// Keeps the revisions of this period, in microseconds.
     Periodic { retention_us: Micros },
-    /// Keeps so many revisions.
+    /// Keeps this many revisions.
     Revision { retention: i64 },
 }
 
@@ -41,9 +41,9 @@ pub struct TlsInfo {
     pub cert: Vec<u8>,
     /// `--key-file`: PEM.
     pub key: Vec<u8>,
-    /// `--trusted-ca-file`: PEM. Whoever calls needs a certificate then.
+    /// `--trusted-ca-file`: PEM. If set, clients must present a certificate.
     pub trusted_ca: Option<Vec<u8>>,
-    /// `--client-cert-allowed-hostname`: clients' certificates must be valid for it; empty is none.
+    /// `--client-cert-allowed-hostname`: client certificates must be valid for it; empty means any.
     pub allowed_hostname: String,
 }
 
@@ -56,9 +56,10 @@ pub struct MemberConfig {
     pub initial_cluster_token: String,
     pub advertise_client_urls: Vec<String>,
     pub profile: Profile,
-    /// The release that it says it is, of that line; None for the one that the profile stands for.
+    /// The release that the member reports, within the profile's minor version; `None` is the
+    /// profile's default.
     pub release: Option<Release>,
-    /// Given for `--initial-cluster-state existing`; looked at only when the disk is empty.
+    /// Set for `--initial-cluster-state existing`; used only when the disk is empty.
     pub join: Option<Join>,
     /// `--force-new-cluster`: a restart as the only member of the cluster.
     pub force_new_cluster: bool,
@@ -66,7 +67,7 @@ pub struct MemberConfig {
     pub strict_reconfig_check: bool,
     /// `--enable-grpc-gateway`.
     pub grpc_gateway: bool,
-    /// `--pre-vote`; none is the profile's default (X2).
+    /// `--pre-vote`; `None` is the profile's default.
     pub pre_vote: Option<bool>,
     /// `--heartbeat-interval`: how long raft's tick is, in milliseconds.
     pub heartbeat_interval_ms: u32,
@@ -76,17 +77,17 @@ pub struct MemberConfig {
     pub initial_election_tick_advance: bool,
     /// `--max-learners`.
     pub max_learners: u32,
-    /// Election timeouts are drawn from so many ticks, one election timeout in etcd. Fewer make more
-    /// members stand at once.
+    /// The width, in ticks, of the range of randomised election timeouts; one election timeout in
+    /// etcd. A smaller range makes more members campaign at once.
     pub election_spread_ticks: u32,
-    /// `--quota-backend-bytes`: 0 is the default of 2 GiB, below 0 is no quota (K1).
+    /// `--quota-backend-bytes`: 0 is the default of 2 GiB, and a negative value disables the quota.
     pub quota_backend_bytes: i64,
     /// `--snapshot-count`: entries applied between two snapshots; 0 is the profile's default, as in
-    /// etcd (X3).
+    /// etcd.
     pub snapshot_count: u64,
-    /// Entries kept behind a snapshot for slow followers (X3).
+    /// Entries kept before a snapshot for slow followers.
     pub snapshot_catchup_entries: u64,
-    /// Size at which a file of the log is followed by the next, in bytes; 64 MB in etcd.
+    /// The size at which a new WAL file is cut, in bytes; 64 MB in etcd.
     pub wal_segment_bytes: u64,
     /// `--max-txn-ops`.
     pub max_txn_ops: u32,
@@ -99,22 +100,22 @@ pub struct MemberConfig {
     pub bcrypt_cost: u32,
     /// `--watch-progress-notify-interval` of 3.5.
     pub watch_progress_interval_us: Micros,
-    /// `--experimental-enable-lease-checkpoint` (L10).
+    /// `--experimental-enable-lease-checkpoint`.
     pub lease_checkpoint: bool,
-    /// `--client-cert-auth`: a certificate's common name is a user (A-rules).
+    /// `--client-cert-auth`: a certificate's common name is used as the user name.
     pub client_cert_auth: bool,
-    /// How it listens for clients at `https`; none is `http`.
+    /// The TLS settings of the client listener; `None` is plain `http`.
     pub client_tls: Option<Box<TlsInfo>>,
     /// `--enable-v2`: whether the v2 API is served; its store is there either way.
     pub enable_v2: bool,
-    /// For checkers: after every so many applied entries the member tells a digest of its whole
-    /// state; 0 is never.
+    /// For checkers: the member traces a digest of its whole state at this interval of applied
+    /// entries; 0 is never.
     pub digest_every_entries: u64,
-    /// For checkers: the member tells every entry that it applies in full.
+    /// For checkers: the member traces every applied entry in full.
     pub tells_entries: bool,
-    /// For tests of the checkers.
+    /// An injected bug, to test the checkers.
     pub planted: Option<PlantedBug>,
-    /// The session's seed: chance comes from nowhere else.
+    /// The session's seed, the only source of randomness.
     pub seed: u64,
     /// Unix time of virtual time zero, in microseconds: the lab's wall clock.
     pub epoch_us: Micros,
@@ -164,13 +165,13 @@ impl Default for MemberConfig {
 }
 
 impl MemberConfig {
-    /// Where its peers reach it: its own entry of `--initial-cluster`; empty without one.
+    /// This member's peer URLs from `--initial-cluster`; empty if it is not listed.
     pub fn peer_urls(&self) -> &[String] {
         let own = self.initial_cluster.iter().find(|peer| peer.name == self.name);
         own.map_or(&[], |peer| &peer.peer_urls)
     }
 
-    /// The release that it says it is.
+    /// The release that the member reports.
     pub fn version(&self) -> String {
         self.release.unwrap_or_else(|| self.profile.release()).to_string()
     }
@@ -184,23 +185,24 @@ impl MemberConfig {
         Micros::from(self.election_timeout_ms) * 1_000
     }
 
-    /// X5: how long a request may take at the server.
+    /// The server-side request timeout.
     pub fn request_timeout_us(&self) -> Micros {
         defaults::REQUEST_WAIT_US + 2 * self.election_timeout_us()
     }
 
-    /// Shortest lease: one and a half election timeouts in whole ticks, rounded up to seconds (L2).
+    /// The minimum lease TTL: one and a half election timeouts in whole ticks, rounded up to
+    /// seconds.
     pub fn lease_ttl_s_min(&self) -> i64 {
         let ticks = 3 * self.election_ticks() as u64 / 2;
         (ticks * u64::from(self.heartbeat_interval_ms)).div_ceil(1_000) as i64
     }
 
-    /// X2, section 18: pre-vote is off by default up to 3.4, on from 3.5.
+    /// Pre-vote is off by default up to 3.4, and on from 3.5.
     pub fn pre_vote(&self) -> bool {
         self.pre_vote.unwrap_or(self.profile > Profile::V3_4)
     }
 
-    /// X3: entries applied between two snapshots.
+    /// The number of entries applied between two snapshots.
     pub fn snapshot_entries(&self) -> u64 {
         match self.snapshot_count {
             0 if self.profile >= Profile::V3_6 => 10_000,
@@ -209,7 +211,7 @@ impl MemberConfig {
         }
     }
 
-    /// Section 18: whether API v2 is served without `--enable-v2`, which 3.6 does not have at all.
+    /// Whether API v2 is served without `--enable-v2`, a flag that 3.6 does not have.
     pub fn serves_v2_by_default(profile: Profile) -> bool {
         profile == Profile::V3_3
     }
@@ -224,7 +226,7 @@ impl MemberConfig {
         unix_us.saturating_mul(1000)
     }
 
-    /// The quota in bytes, none for a switched-off one (K1).
+    /// The quota in bytes; `None` if it is disabled.
     pub fn quota_bytes(&self) -> Option<u64> {
         match self.quota_backend_bytes {
             0 => Some(defaults::QUOTA_BYTES_DEFAULT),

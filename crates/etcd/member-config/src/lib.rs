@@ -1,8 +1,8 @@
 //! The data that a member starts from: its parsed flags, the members it knows, and its files.
 //!
-//! Programs that launch members need these types but not the member itself. They have their own
-//! crate so that a change to `member` does not rebuild the shell and Kubernetes. `member`
-//! re-exports all of them.
+//! Programs that launch members need these types but not the member itself. They are in a separate
+//! crate so that a change to `member` does not rebuild `host` and Kubernetes. `member` re-exports
+//! all of them.
 
 mod config;
 pub mod defaults;

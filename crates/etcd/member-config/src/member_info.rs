@@ -1,5 +1,5 @@
-//! What a cluster knows of one of its members (`etcdserver/api/membership/member.go`), and the two
-//! forms in which that travels: etcd's JSON, and bytes without names of fields.
+//! A cluster's record of one member (`etcdserver/api/membership/member.go`) and its two encodings:
+//! etcd's JSON, and a binary form without field names.
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
@@ -9,12 +9,12 @@ pub struct MemberInfo {
     pub id: u64,
     pub peer_urls: Vec<String>,
     pub is_learner: bool,
-    /// Empty until the member has started and published itself (M5).
+    /// Empty until the member has started and published its attributes.
     pub name: String,
     pub client_urls: Vec<String>,
 }
 
-/// The JSON form: the context of a conf change entry, as etcd writes it, without what is empty.
+/// The JSON form: the context of a conf change entry as etcd writes it, omitting empty fields.
 #[derive(Serialize, Deserialize)]
 #[serde(remote = "MemberInfo")]
 struct Json {
@@ -29,8 +29,7 @@ struct Json {
     client_urls: Vec<String>,
 }
 
-/// The form in which members travel to workers: nothing may be left out of it, for its fields have
-/// no names.
+/// The binary form that is sent to workers. Its fields have no names, so none may be omitted.
 #[derive(Serialize, Deserialize)]
 #[serde(remote = "MemberInfo")]
 struct Binary {
@@ -62,7 +61,7 @@ impl<'de> Deserialize<'de> for MemberInfo {
 }
 
 impl MemberInfo {
-    /// It has published its name (M5).
+    /// Whether the member has published its name.
     pub fn is_started(&self) -> bool {
         !self.name.is_empty()
     }
@@ -85,9 +84,9 @@ mod tests {
         assert_eq!(serde_json::from_str::<MemberInfo>(&json).unwrap(), member);
     }
 
-    /// A member's words cross a worker's border in a form without names of fields.
+    /// Messages to and from a worker use an encoding without field names.
     #[test]
-    fn members_come_back_from_the_border_whatever_is_empty() {
+    fn the_binary_form_round_trips_with_empty_fields() {
         let full = MemberInfo {
             id: 7,
             peer_urls: vec!["http://127.0.0.1:2380".into()],

@@ -1,44 +1,44 @@
-//! Bugs of the member's own, to show that the simulation and its checkers find them. No flag sets one,
-//! and without one nothing here does anything.
+//! Bugs that can be injected into a member to show that the simulation and its checkers find them.
+//! No etcd flag enables one, and none is active by default.
 
 use serde::{Deserialize, Serialize};
 
 /// A bug of a kind that etcd or others have had.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum PlantedBug {
-    /// Promises leave before what they promise is durable.
+    /// Acknowledgements are sent before the data is durable.
     AckBeforeSync,
     /// A vote is given before it is durable.
     VoteBeforeSync,
-    /// A snapshot does not say who votes.
+    /// A snapshot lacks the voter configuration.
     SnapshotWithoutMembers,
-    /// The backend does not say which entries are in it: they are applied again.
+    /// The backend lacks its consistent index, so entries are applied again.
     BackendWithoutIndex,
-    /// The backend claims one entry more than it has, which is then left out.
+    /// The backend's consistent index is one too high, so one entry is skipped.
     BackendIndexTooHigh,
-    /// A torn tail of the log stays, and writing goes on behind it.
+    /// A torn tail of the log is not truncated, and writing continues after it.
     TornTailKept,
-    /// Old files go before the snapshot that makes them needless is durable.
+    /// Old files are purged before the snapshot that replaces them is durable.
     PurgedTooEarly,
     /// The backend has no leases.
     BackendWithoutLeases,
-    /// The backend does not say what was compacted.
+    /// The backend lacks the compacted revision.
     BackendWithoutCompaction,
-    /// Nobody looks whether the backend is as it was written.
+    /// The backend's checksum is not verified.
     RotNotLookedFor,
-    /// A write for which there was no room is taken for done.
+    /// A write that failed on a full disk is treated as successful.
     FullDiskNotNoticed,
-    /// A leader answers reads without asking whether it still is one.
+    /// A leader answers reads without confirming its leadership with a quorum.
     ReadWithoutQuorum,
-    /// A candidate says that its log is longer than it is.
+    /// A candidate claims a longer log than it has.
     BoastfulCandidate,
-    /// Some proposals are sent a second time although the first was taken.
+    /// Some proposals are sent a second time although the first was accepted.
     RetriedProposal,
-    /// Who is no member any more still counts for the majority.
+    /// A removed member still counts towards the quorum.
     RemovedStillCounts,
-    /// Leases end by the wall clock.
+    /// Leases expire by the wall clock.
     LeasesByWallClock,
-    /// A watch that is to begin in the past begins with the next event.
+    /// A watch from a past revision starts at the next event instead.
     WatchWithoutPast,
 }
 

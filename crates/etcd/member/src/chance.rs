@@ -53,7 +53,7 @@ pub fn draw_range(seed: u64, purpose: Purpose, who: u64, number: u64, low: u64, 
 mod tests {
     use super::*;
 
-    /// These numbers are part of what "same seed, same run" means; they may never change.
+    /// These numbers must never change, or a seed would no longer reproduce its run.
     #[test]
     fn draws_are_pinned() {
         let first = draw(1, Purpose::Latency, 2, 3);

@@ -1,4 +1,4 @@
-//! What a member shows of itself. Reading it is never an input and changes nothing.
+//! A member's status. Reading it is not an input and changes nothing.
 
 use frame::Role;
 use serde::{Deserialize, Serialize};
@@ -27,7 +27,7 @@ pub struct MemberStatus {
     pub cells: Vec<StatusCell>,
 }
 
-/// One entry of the log in a few words.
+/// A log entry with a short label.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StatusCell {
     pub index: u64,

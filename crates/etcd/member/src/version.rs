@@ -1,4 +1,4 @@
-//! Versions of etcd as numbers: those of releases, and the cluster's, which is a minor one.
+//! Parsed etcd versions: release versions, and the cluster version, which has no patch number.
 
 use serde::{Deserialize, Serialize};
 
@@ -18,7 +18,7 @@ impl ClusterVersion {
     }
 }
 
-/// `3.4.23` as numbers; the patch may lack.
+/// A version such as `3.4.23`; the patch number is optional.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Version {
     major: u32,
@@ -27,7 +27,7 @@ pub(crate) struct Version {
 }
 
 impl Version {
-    /// None for what is no version.
+    /// Returns `None` if the text is not a version.
     pub(crate) fn parse(text: &str) -> Option<Version> {
         let numbers: Option<Vec<u32>> = text.split('.').map(|part| part.parse().ok()).collect();
         match numbers?[..] {
@@ -37,7 +37,7 @@ impl Version {
         }
     }
 
-    /// Without the patch: what a cluster's version is.
+    /// The version with patch 0, as used for the cluster version.
     pub(crate) fn minor_only(self) -> Version {
         Version { patch: 0, ..self }
     }
@@ -59,10 +59,10 @@ impl std::fmt::Display for Version {
     }
 }
 
-/// A member does not run in a cluster of a later version than its own (`mustDetectDowngrade`).
+/// A member refuses to run in a cluster of a later version than its own (`mustDetectDowngrade`).
 ///
 /// # Errors
-/// The text of 3.4's last line.
+/// The fatal log line of 3.4.
 pub(crate) fn check_cluster(own: &str, cluster: Option<&str>) -> Result<(), String> {
     let cluster = cluster.and_then(Version::parse).map(Version::minor_only);
     match (Version::parse(own), cluster) {
@@ -74,7 +74,7 @@ pub(crate) fn check_cluster(own: &str, cluster: Option<&str>) -> Result<(), Stri
     }
 }
 
-/// Whose schema a database has that says nothing of it: the last release that knows of none.
+/// The version assumed for a database that records none: the last release without the field.
 pub(crate) const UNTOLD_STORAGE_VERSION: &str = "3.5.0";
 
 #[cfg(test)]

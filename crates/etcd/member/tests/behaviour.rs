@@ -1,4 +1,4 @@
-//! What one member and small clusters do, seen from outside: one file for each topic.
+//! Black-box tests of single members and small clusters, one file per topic.
 
 #![allow(
     clippy::unwrap_used,

@@ -1,7 +1,8 @@
-//! Bytes that nobody honest sends or writes: they are refused, ignored or fatal, and never a panic.
+//! Malformed and malicious input is rejected, ignored or reported as fatal, and never causes a
+//! panic.
 //!
-//! A client can never stop a member. A peer's message may end it only where it contradicts the log,
-//! as in etcd. What lies on the disk may end the start, with a text.
+//! A client can never stop a member. A peer's message may stop it only by contradicting the log, as
+//! in etcd. Bad data on disk may fail the startup, with an error message.
 
 #![allow(
     clippy::unwrap_used,
@@ -73,7 +74,7 @@ const METHODS: &[&str] = &[
     "",
 ];
 
-/// Numbers at which something may turn over.
+/// Boundary values that may cause an overflow.
 fn number() -> impl Strategy<Value = u64> {
     let edges = vec![
         0,
@@ -142,7 +143,7 @@ fn metadata() -> impl Strategy<Value = Metadata> {
     })
 }
 
-/// Requests by HTTP that are almost good.
+/// Nearly valid HTTP requests.
 fn http_request() -> impl Strategy<Value = Bytes> {
     let methods = vec!["GET", "PUT", "POST", "DELETE", "HEAD", "OPTIONS", "QGET", "SYNC", ""];
     let starts = vec![
@@ -220,7 +221,7 @@ fn http_request() -> impl Strategy<Value = Bytes> {
     )
 }
 
-/// What a client does, in the words of the contract; streams are named by a small number.
+/// A client's action as an `Input`; streams are identified by small numbers.
 fn client_input() -> impl Strategy<Value = Input> {
     let call = 0..6u64;
     prop_oneof![
@@ -248,7 +249,7 @@ fn client_input() -> impl Strategy<Value = Input> {
     ]
 }
 
-/// A message of raft's with any fields at all.
+/// A raft message with arbitrary fields.
 fn raft_message(ids: Vec<u64>) -> impl Strategy<Value = Message> {
     let types = vec![
         MessageType::MsgHup,
@@ -332,7 +333,7 @@ fn peer_bytes() -> impl Strategy<Value = Bytes> {
         6 => raft_message(three_ids()).prop_map(|message| message.write_to_bytes().unwrap().into()),
         1 => hostile_bytes(),
         1 => vec(any::<u8>(), 0..30).prop_map(|bytes| [vec![0], bytes].concat().into()),
-        // An ask or an answer of another member: a kind, a number, and what follows.
+        // A forwarded request or its response: a kind, a number and a payload.
         2 => (0..4u8, 0..200u8, select(METHODS), hostile_bytes()).prop_map(
             |(kind, number, method, body)| {
                 let mut bytes = vec![0, kind, number];
@@ -351,7 +352,7 @@ fn peer_bytes() -> impl Strategy<Value = Bytes> {
     ]
 }
 
-/// Terms as they are: near enough to the cluster's own that a message is looked at.
+/// Moves the message's terms close to the cluster's, so that it is not simply ignored.
 fn with_terms_near(bytes: &Bytes, term: u64, last_index: u64) -> Bytes {
     let Ok(mut message) = Message::parse_from_bytes(bytes) else { return bytes.clone() };
     if message.term < 20 {
@@ -377,7 +378,7 @@ fn files(pairs: Vec<(String, Vec<u8>)>) -> Vec<DiskFile> {
     pairs.into_iter().map(|(path, bytes)| DiskFile { path, bytes: bytes.into() }).collect()
 }
 
-/// Starts a member on these files and lets it run a little. The text of its end, if it ended.
+/// Starts a member on these files and runs it briefly. Returns the fatal error, if any.
 fn start_on(disk: Vec<DiskFile>) -> Option<String> {
     let config = Lab::asleep(1, |config| config.digest_every_entries = 0).seats[0].config.clone();
     let mut member = Member::new();
@@ -446,7 +447,7 @@ proptest! {
         let mut lab = Lab::with(members, |config| config.enable_v2 = true);
         for (n, (mut input, wait)) in inputs.into_iter().enumerate() {
             match &mut input {
-                // A number names one call.
+                // Each call needs a unique id.
                 Input::Call { call, .. } => *call = 1000 + n as u64,
                 Input::Open { call, .. } => {
                     lab.restart_stream(call);
@@ -472,7 +473,7 @@ proptest! {
     ) {
         let mut lab = Lab::with(3, |config| config.enable_v2 = true);
         lab.put(0, "a", "1");
-        // What such a peer says may well split the others; they are not looked at.
+        // Such messages may make the members diverge, so do not compare them.
         lab.never_compare();
         lab.fatal_is_fine = true;
         let at = if to_leader { lab.leader() } else { lab.follower() };
@@ -497,13 +498,13 @@ proptest! {
     }
 
     #[test]
-    fn any_bytes_for_a_wal_are_a_wal_or_a_reason(bytes in vec(any::<u8>(), 0..600)) {
+    fn an_arbitrary_wal_starts_or_reports_an_error(bytes in vec(any::<u8>(), 0..600)) {
         let reason = start_on(files(vec![(WAL.into(), bytes)]));
         prop_assert!(reason.is_none_or(|reason| !reason.is_empty()));
     }
 
     #[test]
-    fn a_damaged_directory_starts_or_says_why(
+    fn a_damaged_directory_starts_or_reports_an_error(
         damages in vec((any::<Index>(), any::<Index>(), any::<u8>(), 0..3u8), 1..4),
     ) {
         let mut disk = real_disk();
@@ -523,9 +524,9 @@ proptest! {
         start_on(files(disk));
     }
 
-    /// Sums that are right over contents that are not.
+    /// Valid checksums over invalid contents.
     #[test]
-    fn a_forged_wal_starts_or_says_why(
+    fn a_forged_wal_starts_or_reports_an_error(
         entries in vec((0..4u8, number(), hostile_bytes()), 0..6),
         state in (number(), number(), number()),
         snap in (number(), number()),
@@ -557,9 +558,9 @@ proptest! {
         prop_assert!(reason.is_none_or(|reason| !reason.is_empty()));
     }
 
-    /// Buckets with etcd's names and anybody's contents, as the data of a snapshot.
+    /// Buckets with etcd's names and arbitrary contents, as the data of a snapshot.
     #[test]
-    fn a_forged_database_starts_or_says_why(
+    fn a_forged_database_starts_or_reports_an_error(
         keys in vec((number(), number(), any::<bool>(), hostile_bytes()), 0..6),
         others in vec((select(vec![
             "lease", "alarm", "auth", "authUsers", "authRoles", "cluster", "members",

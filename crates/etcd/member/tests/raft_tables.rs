@@ -1,7 +1,8 @@
-//! raft-rs against the tables of etcd's own raft: quorums, configuration changes, interactions.
+//! Runs raft-rs against the datadriven tests of etcd's raft: quorums, configuration changes,
+//! interactions.
 //!
-//! raft-rs is configured and driven as the member does it. What the tables' raft has and raft-rs
-//! has not, and where the two answer differently, stands in `raft_tables/known.rs` with the reason.
+//! raft-rs is configured and driven as in the member. `raft_tables/known.rs` lists, with reasons,
+//! the features that raft-rs lacks and the cases in which the two differ.
 
 mod confchange;
 mod datadriven;
@@ -17,7 +18,7 @@ mod store;
 use report::{Judge, settle, tables};
 
 #[test]
-fn majorities_and_pairs_of_majorities_decide_like_etcds() {
+fn majority_and_joint_quorums_match_etcd() {
     let mut wrong = Vec::new();
     for folder in ["quorum", "raft-rs-quorum"] {
         let Some(tables) = tables(folder) else { return };
@@ -44,7 +45,7 @@ fn configurations_change_like_etcds() {
 }
 
 #[test]
-fn rooms_of_nodes_interact_like_etcds() {
+fn node_interactions_match_etcd() {
     let Some(tables) = tables("interaction") else { return };
     let mut wrong = Vec::new();
     for (file, cases) in &tables {
@@ -68,7 +69,7 @@ fn rooms_of_nodes_interact_like_etcds() {
     settle(wrong);
 }
 
-/// The panic that `confchange_v1_remove_leader.txt` found, and what keeps a member from it.
+/// Reproduces the panic that `confchange_v1_remove_leader.txt` found, and the member's workaround.
 #[test]
 fn a_leader_that_removed_itself_must_step_down_before_it_commits_more() {
     // `bar` is proposed before the removal is applied, and acknowledged after it.

@@ -1,11 +1,12 @@
-//! Reading: frames into entries, hard state, metadata and snapshots, as etcd's `ReadAll` does, with
-//! what its `Repair` would do reported beside.
+//! Decodes frames into entries, hard state, metadata and snapshots, as etcd's `ReadAll` does, and
+//! reports where its `Repair` would truncate.
 //!
-//! The checksum covers a record's data, not its type: this is etcd's format, and a flipped bit in a
-//! type is not always seen.
+//! As in etcd's format, the checksum covers a record's data but not its type, so a flipped bit in a
+//! type is not always detected.
 //!
-//! etcd takes a length that rotted for a torn write, and cuts off what follows. Here a record that is whole,
-//! or that others follow, shows that no write was torn, and the log is refused.
+//! etcd treats a corrupted length as a torn write and truncates the log there. Here the log is
+//! rejected instead if the record is complete or others follow it, since the write was then not
+//! torn.
 
 use bytes::Bytes;
 use prost::Message;
@@ -17,11 +18,11 @@ use crate::{FRAME_ALIGN_BYTES, MAX_RECORD_SIZE_BYTES, MIN_SECTOR_SIZE_BYTES, Rec
 /// Why a log cannot be read; the texts are etcd's.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Error {
-    /// No file holds the start, or one is missing between two others.
+    /// No file contains the start index, or a file in the sequence is missing.
     FileNotFound,
     /// A record's data does not match its checksum.
     RecordCrcMismatch,
-    /// A file does not go on where the one before it ended.
+    /// A file's initial checksum does not continue from the previous file.
     FileCrcMismatch,
     /// A file names another member or cluster than the first.
     MetadataConflict,
@@ -37,7 +38,7 @@ pub enum Error {
     UnexpectedEof,
     /// A record of no known type.
     UnexpectedType(i64),
-    /// Data that passed its checksum is not the message it should be.
+    /// Data that passed its checksum does not decode as the expected message.
     Malformed(RecordType),
 }
 
@@ -61,7 +62,7 @@ impl std::fmt::Display for Error {
 
 impl std::error::Error for Error {}
 
-/// An entry of the log: its place, and its bytes as logged.
+/// A log entry: its index, its term and its bytes as logged.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LoggedEntry {
     pub index: u64,
@@ -70,7 +71,7 @@ pub struct LoggedEntry {
     pub raw: Bytes,
 }
 
-/// What a log says.
+/// The contents of a log.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Recovered {
     /// `None` only for a log cut off inside its first records.
@@ -81,9 +82,9 @@ pub struct Recovered {
     pub entries: Vec<LoggedEntry>,
     /// Every snapshot record, in order. Those above `hard_state.commit` are not to be used.
     pub snapshots: Vec<walpb::Snapshot>,
-    /// The rolling checksum to go on from.
+    /// The rolling checksum to continue from.
     pub crc: u32,
-    /// Where the valid part of the last file ends: writing goes on here, after zeroing the rest.
+    /// The end of the valid part of the last file. Writing resumes here, after zeroing the rest.
     pub valid_bytes: usize,
     /// Whether the last file ends in a torn record, which etcd's repair cuts off.
     pub torn: bool,
@@ -99,11 +100,11 @@ pub fn read_all(file: &[u8]) -> Result<Recovered, Error> {
 
 /// Reads consecutive files, keeping the entries after `start`.
 ///
-/// A torn record at the very end is not an error: what it held was never synced.
+/// A torn record at the very end is not an error, because it was never synced.
 ///
 /// # Errors
-/// When the bytes are not a log, or not one that holds the snapshot `start`. A log torn before its
-/// first snapshot record counts as empty when `start` is zero.
+/// The bytes are not a log, or the log lacks the snapshot `start`. A log torn before its first
+/// snapshot record counts as empty when `start` is zero.
 pub fn read_files(files: &[&[u8]], start: &walpb::Snapshot) -> Result<Recovered, Error> {
     let mut reader =
         Reader { found: Recovered::default(), start, matched: false, term_at_start: None };
@@ -120,10 +121,10 @@ pub fn read_files(files: &[&[u8]], start: &walpb::Snapshot) -> Result<Recovered,
     Ok(reader.found)
 }
 
-/// Who wrote a file, which each file says at its head; `None` when it does not.
+/// The metadata record at the head of a file, which identifies its writer; `None` if it is missing.
 pub fn metadata(file: &[u8]) -> Option<Bytes> {
     let mut at = 0;
-    // The checksum so far comes first.
+    // The CRC record precedes it.
     for _ in 0..2 {
         let Ok(Frame::Record { data, frame_len }) = frame(&file[at..]) else { return None };
         let record = walpb::Record::decode(data).ok()?;
@@ -158,7 +159,7 @@ impl Reader<'_> {
                 Frame::Cut if !goes_on(&file[at..]) && !self.is_whole(&file[at..]) => {
                     return Ok(true);
                 }
-                // No write that was torn looks like this.
+                // A torn write cannot look like this.
                 Frame::End | Frame::Cut => return Err(Error::RecordCrcMismatch),
             };
             let torn = has_zero_sector(data, at + 8);
@@ -195,7 +196,7 @@ impl Reader<'_> {
         let kind =
             RecordType::from_number(record.r#type).ok_or(Error::UnexpectedType(record.r#type))?;
         if kind == RecordType::Crc {
-            // A log that is read from the middle starts with the checksum it finds.
+            // A log that is read from the middle adopts the first checksum it finds.
             if self.found.crc != 0 && self.found.crc != record.crc {
                 return Err(Error::FileCrcMismatch);
             }
@@ -228,12 +229,13 @@ impl Reader<'_> {
         }
     }
 
-    /// An entry takes the place of what stood at its index, and of all that followed.
+    /// An entry replaces the one at its index and all later ones.
     fn entry(&mut self, raw: Bytes) -> Result<(), Error> {
         let entry: Entry = message(RecordType::Entry, &raw)?;
         let Some(after) = entry.index.checked_sub(self.start.index).filter(|after| *after > 0)
         else {
-            // It takes the place of everything after it, what is kept included.
+            // An entry at or before the start replaces all later ones, including those collected so
+            // far.
             self.term_at_start = Some(entry.term).filter(|_| entry.index == self.start.index);
             self.found.entries.clear();
             return Ok(());
@@ -252,9 +254,9 @@ impl Reader<'_> {
             if snapshot.term != self.start.term {
                 return Err(Error::SnapshotMismatch);
             }
-            // A snapshot that came from the leader stands in place of a log that had another entry
-            // there: what followed is void. etcd would read it back as an unacknowledged tail. In a
-            // backup the record comes last, and no entry before its place is in the log.
+            // A snapshot from the leader replaces a log that had a different entry at its index, so
+            // the later entries are void. etcd would read them back as an unacknowledged tail. In a
+            // backup the snapshot record comes last, and the log has no entry before its index.
             if self.term_at_start.is_some_and(|term| term != snapshot.term) {
                 self.found.entries.clear();
             }
@@ -280,7 +282,7 @@ enum Frame<'a> {
     Cut,
 }
 
-/// The bits of a frame's first field that are its length; the others tell of padding.
+/// The length bits of a frame's first field; the other bits encode the padding.
 const LENGTH_MASK: u64 = !(0xff << 56);
 
 fn frame(rest: &[u8]) -> Result<Frame<'_>, Error> {
@@ -292,14 +294,14 @@ fn frame(rest: &[u8]) -> Result<Frame<'_>, Error> {
         return Ok(Frame::End);
     }
     let len = field & LENGTH_MASK;
-    // The top bit says that the three lowest bits of the top byte count padding.
+    // If the top bit is set, the three lowest bits of the top byte are the padding length.
     let pad = if field >> 63 == 1 { (field >> 56) & 0x7 } else { 0 };
     if len >= MAX_RECORD_SIZE_BYTES as u64 {
         return Err(Error::MaxEntrySizeExceeded);
     }
     let (len, pad) = (len as usize, pad as usize);
     if !(len + pad).is_multiple_of(FRAME_ALIGN_BYTES) || pad >= FRAME_ALIGN_BYTES {
-        // Frames are written so that they end where the next may begin.
+        // A valid frame always ends on an aligned offset.
         return Err(Error::RecordCrcMismatch);
     }
     if body.len() < len + pad {
@@ -308,18 +310,18 @@ fn frame(rest: &[u8]) -> Result<Frame<'_>, Error> {
     Ok(Frame::Record { data: &body[..len], frame_len: 8 + len + pad })
 }
 
-/// What follows in the sector that `at` lies in.
+/// The bytes from `at` to the end of its sector.
 fn sector_rest(file: &[u8], at: usize) -> &[u8] {
     let end = (at / MIN_SECTOR_SIZE_BYTES + 1) * MIN_SECTOR_SIZE_BYTES;
     &file[at..end.min(file.len())]
 }
 
-/// Whether records follow behind a frame that claims to reach beyond the file: then its length is not
-/// what was written. Two of them in a row are looked for, the second with the sum that the first one
-/// makes of it. Sectors that did not reach the disk are another matter: what follows them may be whole.
+/// Whether valid records follow a frame that claims to extend past the file, which means that its
+/// length is corrupt. Looks for two consecutive records whose checksums chain. Returns false if a
+/// sector is all zero: a torn write can leave intact records after an unwritten sector.
 fn goes_on(rest: &[u8]) -> bool {
-    // Records do not overlap: whoever has looked at so much more than there is looks at no log, but at
-    // bytes that were made to take forever.
+    // Bound the work. Real records do not overlap, so only crafted input makes the scan read
+    // several times the file's size.
     let left = std::cell::Cell::new(rest.len().saturating_mul(4));
     if rest.chunks(MIN_SECTOR_SIZE_BYTES).any(|sector| sector.iter().all(|byte| *byte == 0)) {
         return false;
@@ -339,8 +341,8 @@ fn goes_on(rest: &[u8]) -> bool {
     })
 }
 
-/// Whether a sector's share of `data`, which lies at `offset` of its file, is all zero: the sign of
-/// a write that did not reach the disk whole.
+/// Whether the part of `data` in any one sector is all zero, which indicates a torn write. `offset`
+/// is the position of `data` in its file.
 fn has_zero_sector(data: &[u8], offset: usize) -> bool {
     let first = (MIN_SECTOR_SIZE_BYTES - offset % MIN_SECTOR_SIZE_BYTES).min(data.len());
     let (head, tail) = data.split_at(first);

@@ -1,4 +1,4 @@
-//! Writing: records into frames, with the checksum that rolls from one to the next.
+//! Encodes records into frames, with a checksum that rolls from one record to the next.
 
 use prost::Message;
 use prost::encoding::{encode_varint, encoded_len_varint};
@@ -17,7 +17,7 @@ pub struct Encoder {
 }
 
 impl Encoder {
-    /// `prev_crc` is the checksum at the end of what is already written; 0 for a new log.
+    /// `prev_crc` is the checksum at the end of the existing log; 0 for a new log.
     pub fn new(prev_crc: u32) -> Self {
         Encoder { crc: prev_crc }
     }
@@ -41,7 +41,7 @@ impl Encoder {
         self.encode_state(state, out);
     }
 
-    /// What one Ready saves: its entries, then its hard state unless that is zero.
+    /// Appends the records of one Ready: its entries, then its hard state unless that is zero.
     pub fn save(&mut self, state: &HardState, entries: &[Entry], out: &mut Vec<u8>) {
         for entry in entries {
             self.encode_raw(RecordType::Entry, &entry.encode_to_vec(), out);
@@ -49,19 +49,20 @@ impl Encoder {
         self.encode_state(state, out);
     }
 
-    /// Appends a hard state; a zero one says nothing and is left out, as etcd does.
+    /// Appends a hard state; a zero one is skipped, as in etcd.
     pub fn encode_state(&mut self, state: &HardState, out: &mut Vec<u8>) {
         if *state != HardState::default() {
             self.encode_raw(RecordType::State, &state.encode_to_vec(), out);
         }
     }
 
-    /// Appends the place of a snapshot. The snapshot itself must be on the disk before.
+    /// Appends a snapshot record. The snapshot file must be on disk first.
     pub fn encode_snapshot(&mut self, snapshot: &walpb::Snapshot, out: &mut Vec<u8>) {
         self.encode_raw(RecordType::Snapshot, &snapshot.encode_to_vec(), out);
     }
 
-    /// Appends a record whose data is marshalled already. For checksum records see the heads.
+    /// Appends a record whose data is already marshalled. CRC records are written with the file
+    /// heads.
     pub fn encode_raw(&mut self, kind: RecordType, data: &[u8], out: &mut Vec<u8>) {
         self.crc = crc32c::crc32c_append(self.crc, data);
         self.frame(kind, Some(data), out);

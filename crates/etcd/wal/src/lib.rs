@@ -1,17 +1,17 @@
-//! etcd's write-ahead log: bytes in, records out.
+//! The format of etcd's write-ahead log.
 //!
 //! Mirrors `server/storage/wal` (`wal` in 3.4): frames of a length and a `walpb.Record`, aligned to
 //! 8 bytes, with a CRC-32 (Castagnoli) that rolls on from record to record and from file to file.
-//! The bytes are etcd's own, so a log written here opens in etcd and the other way round.
+//! The format is byte-compatible, so a log written here opens in etcd and vice versa.
 //!
-//! A file is: a CRC record with the checksum so far, the metadata, then for the first file the
-//! snapshot record (index 0, term 0), for a later one the hard state; after that entries, states
-//! and snapshots in the order they were saved.
+//! A file begins with a CRC record holding the running checksum, then the metadata, then the
+//! snapshot record (index 0, term 0) in the first file or the hard state in a later one. Entries,
+//! states and snapshots follow in the order they were saved.
 //!
-//! Beside it stand the snapshot files, which have a checksum of their own.
+//! The crate also encodes snapshot files, which have a separate checksum.
 //!
-//! Left out: files themselves (names are made here, reading, cutting, preallocating and syncing are
-//! the member's), locks, and decoding of entry data beyond index, term and type.
+//! Left out: file I/O (this crate makes the names; the member reads, cuts and syncs),
+//! locks, and decoding of entry data beyond index, term and type.
 
 mod decode;
 mod encode;
@@ -37,10 +37,10 @@ const FRAME_ALIGN_BYTES: usize = 8;
 /// The unit a disk writes at once: a torn record shows as a sector that is all zero.
 const MIN_SECTOR_SIZE_BYTES: usize = 512;
 
-/// What a record holds, by its number in `walpb.Record.type`.
+/// A record's type, by its number in `walpb.Record.type`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RecordType {
-    /// Who wrote the log: `etcdserverpb.Metadata`.
+    /// The member and cluster ids: `etcdserverpb.Metadata`.
     Metadata = 1,
     /// `raftpb.Entry`.
     Entry = 2,

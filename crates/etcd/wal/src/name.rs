@@ -1,4 +1,4 @@
-//! Names of log files: `%016x-%016x.wal`, the running number and the first index that may be in it.
+//! Names of log files: `%016x-%016x.wal`, the sequence number and the lowest possible first index.
 
 /// The name of file number `seq` (from 0) whose first entry has index `index` or more.
 pub fn file_name(seq: u64, index: u64) -> String {

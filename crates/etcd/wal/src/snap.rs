@@ -1,8 +1,8 @@
 //! Snapshot files (`etcdserver/api/snap`): `%016x-%016x.snap`, term and index, with the marshalled
 //! `raftpb.Snapshot` inside a `snappb.Snapshot` that has its checksum.
 //!
-//! The file of a database that came from the leader waits beside them as `%016x.snap.db` until its
-//! snapshot is taken in.
+//! A database received from the leader is kept in the same directory as `%016x.snap.db` until its
+//! snapshot is installed.
 
 use bytes::Bytes;
 use prost::Message;
@@ -20,10 +20,10 @@ struct Envelope {
 /// Why a snapshot file cannot be used; the texts are etcd's.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SnapError {
-    /// Nothing is in it.
+    /// The file has no snapshot data.
     Empty,
     CrcMismatch,
-    /// It is no envelope at all.
+    /// The file does not decode as a `snappb.Snapshot`.
     Malformed,
 }
 
@@ -44,12 +44,12 @@ pub fn snap_file_name(term: u64, index: u64) -> String {
     format!("{term:016x}-{index:016x}.snap")
 }
 
-/// Term and index of such a name; `None` for another.
+/// Parses the term and index from a snapshot file name; `None` for any other name.
 pub fn parse_snap_file_name(name: &str) -> Option<(u64, u64)> {
     crate::name::two_numbers(name.strip_suffix(".snap")?)
 }
 
-/// The name under which the database of a received snapshot waits.
+/// The temporary name of the database of a received snapshot.
 pub fn snap_db_file_name(index: u64) -> String {
     format!("{index:016x}.snap.db")
 }
@@ -63,7 +63,7 @@ pub fn encode_snap(snapshot: &[u8]) -> Vec<u8> {
 /// The `raftpb.Snapshot` in a file.
 ///
 /// # Errors
-/// When the file is not as it was written.
+/// The file is empty or corrupt.
 pub fn decode_snap(file: Bytes) -> Result<Bytes, SnapError> {
     if file.is_empty() {
         return Err(SnapError::Empty);
@@ -87,7 +87,7 @@ mod tests {
             for bit in 0..8 {
                 let mut changed = file.clone();
                 changed[at] ^= 1 << bit;
-                // A bit beyond the 32 of the checksum says nothing.
+                // Varint bits beyond the checksum's 32 are ignored.
                 let read = decode_snap(changed.into());
                 let same = read.as_ref().is_ok_and(|data| data == "a snapshot".as_bytes());
                 assert!(read.is_err() || (same && at < 6), "bit {bit} of byte {at}");

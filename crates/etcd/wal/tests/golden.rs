@@ -7,8 +7,8 @@ use wal::{Encoder, RecordType, read_all};
 
 const LOG: &[u8] = include_bytes!("golden/etcd-3.4.23.wal");
 
-/// Records as (type, data), by the framing's description alone, so that encoding is judged by
-/// something else than our decoder.
+/// Parses records as (type, data) from the framing specification alone, so that the encoder is
+/// checked independently of our decoder.
 fn records(mut rest: &[u8]) -> Vec<(i64, Option<Vec<u8>>)> {
     let mut found = vec![];
     while !rest.is_empty() {
@@ -36,7 +36,7 @@ fn a_log_of_etcd_is_read_in_full() {
 }
 
 #[test]
-fn what_the_entries_carry_is_known_and_encodes_to_the_same_bytes() {
+fn entry_payloads_decode_and_re_encode_to_the_same_bytes() {
     let found = read_all(LOG).expect("etcd's own log");
     let (mut puts, mut changes, mut v2_paths) = (0, 0, vec![]);
     for logged in &found.entries {

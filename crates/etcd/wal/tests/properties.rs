@@ -29,7 +29,7 @@ fn places(found: &wal::Recovered) -> Vec<(u64, u64)> {
 }
 
 #[test]
-fn an_entry_takes_the_place_of_all_at_and_after_its_index() {
+fn an_entry_replaces_all_at_and_after_its_index() {
     let bytes = log(&[
         (state(1, 1, 1), vec![entry(1, 1, b"a"), entry(2, 1, b"b"), entry(3, 1, b"c")]),
         (state(2, 2, 2), vec![entry(2, 2, b"B")]),
@@ -112,11 +112,11 @@ fn the_checksum_rolls_from_file_to_file() {
     assert_eq!(read_files(&files, &from_zero), Err(Error::MetadataConflict));
 }
 
-/// Behind a frame that is cut off the file is looked through for records. Here every eighth byte
-/// begins a frame of a quarter of the file, whose end alone shows that it is none.
+/// After a truncated frame the reader scans the file for records. Here every eighth byte starts a
+/// frame of a quarter of the file, which turns out to be invalid only at its end.
 #[test]
 fn frames_within_frames_take_no_longer_than_others() {
-    // As a frame: 2 MB and 6 bytes of padding. As a record: a field of 6 bytes that nobody knows.
+    // As a frame: 2 MB and 6 bytes of padding. As a record: an unknown field of 6 bytes.
     let file = [0x7a, 6, 0x1f, 0, 0, 0, 0, 0x86].repeat(1 << 20);
     let mut cut = (file.len() as u64 + 8).to_le_bytes().to_vec();
     cut.extend(file);
@@ -130,7 +130,7 @@ fn payload() -> impl Strategy<Value = Vec<u8>> {
 }
 
 prop_compose! {
-    /// A leader's log with payloads of any bytes, and now and then an overwritten tail.
+    /// A leader's log with arbitrary payloads and occasionally an overwritten tail.
     fn batches()(
         plan in prop::collection::vec((0u64..3, payload()), 1..12)
     ) -> Vec<(HardState, Vec<Entry>)> {
@@ -147,7 +147,7 @@ prop_compose! {
     }
 }
 
-/// The entries that stand after each record, from the batches alone.
+/// The entries that remain after overwrites, computed from the batches alone.
 fn expected(batches: &[(HardState, Vec<Entry>)]) -> Vec<Vec<u8>> {
     let mut kept: Vec<Vec<u8>> = vec![];
     for entry in batches.iter().flat_map(|(_, entries)| entries) {
@@ -159,7 +159,7 @@ fn expected(batches: &[(HardState, Vec<Entry>)]) -> Vec<Vec<u8>> {
 
 proptest! {
     #[test]
-    fn what_is_written_is_read(batches in batches()) {
+    fn a_log_round_trips(batches in batches()) {
         let bytes = log(&batches);
         let found = read_all(&bytes).expect("a log");
         let raw: Vec<Vec<u8>> = found.entries.iter().map(|entry| entry.raw.to_vec()).collect();
@@ -169,7 +169,7 @@ proptest! {
     }
 
     #[test]
-    fn a_cut_log_is_a_prefix_of_what_was_written(
+    fn a_truncated_log_reads_as_a_prefix(
         batches in batches(), cut in any::<prop::sample::Index>()
     ) {
         let bytes = log(&batches);
@@ -199,8 +199,8 @@ proptest! {
             for entry in &found.entries {
                 prop_assert!(written.iter().any(|raw| *raw == entry.raw));
             }
-            // Nor does it take one away as if it had been torn: but for a record that is zero all over
-            // a sector, which is etcd's sign of a torn one.
+            // Nor is an entry dropped as torn, unless its record is all zero within a sector, which
+            // etcd takes as the sign of a torn write.
             let zero = |raw: &Vec<u8>| raw.contains(&0);
             if !written.iter().any(zero) {
                 prop_assert!(!found.torn);

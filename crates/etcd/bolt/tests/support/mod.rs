@@ -1,4 +1,4 @@
-//! What the tests of this crate share: contents in memory, into a file and out of it.
+//! Shared test helpers: in-memory contents, written to a file and read back.
 
 // Each test program uses its own part of this.
 

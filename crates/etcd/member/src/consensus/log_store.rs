@@ -154,7 +154,7 @@ impl Storage for LogStore {
         }
         let at = |index: u64| (index - self.offset - 1) as usize;
         let wanted = &self.entries[at(low)..at(high)];
-        // Only what fits is copied.
+        // Copy only the entries that fit.
         let count = fitting(wanted, max_size.into());
         Ok(wanted[..count].to_vec())
     }

@@ -1,5 +1,5 @@
-//! The backend's file as the offline tools read and change it, without a member's state: whatever
-//! they do not know stays in it.
+//! Reads and edits a backend file for the offline tools, without loading a member's state. Unknown
+//! buckets and keys are preserved.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,7 @@ use super::{Membership, Pairs, Place, SCHEDULED_COMPACT_REV};
 
 use crate::order;
 
-/// What the bucket `meta` says of the release that wrote it.
+/// The fields of the bucket `meta` that identify the release that wrote it.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Meta {
     pub(crate) storage_version: Option<String>,
@@ -21,7 +21,7 @@ pub(crate) struct Meta {
 }
 
 /// # Errors
-/// When the file is no database.
+/// The file is not a database.
 pub(crate) fn meta(file: &Bytes) -> Result<Meta, String> {
     let meta = pairs(&open_as_tool(file)?, "meta")?;
     let text = value(&meta, STORAGE_VERSION);
@@ -31,10 +31,10 @@ pub(crate) fn meta(file: &Bytes) -> Result<Meta, String> {
     })
 }
 
-/// The same file, of another version or, without one, of a release that knows of none.
+/// The file with its storage version set, or removed if `version` is `None`.
 ///
 /// # Errors
-/// When it is no database.
+/// The file is not a database.
 pub(crate) fn with_storage_version(file: &Bytes, version: Option<&str>) -> Result<Bytes, String> {
     let db = open_as_tool(file)?;
     let mut buckets = all_buckets(&db)?;
@@ -45,7 +45,7 @@ pub(crate) fn with_storage_version(file: &Bytes, version: Option<&str>) -> Resul
     write(buckets, db.size_bytes())
 }
 
-/// A file with nothing in it but its place in the log.
+/// A file that contains only its consistent index.
 pub(crate) fn empty_at(index: u64) -> Result<Bytes, String> {
     let mut writer = Writer::default();
     let place = index.to_be_bytes();
@@ -53,7 +53,7 @@ pub(crate) fn empty_at(index: u64) -> Result<Bytes, String> {
     written.and_then(|()| writer.finish()).map(Bytes::from).map_err(failed_to_write)
 }
 
-/// The same file without what it says of the cluster and its members.
+/// The file without its cluster and membership buckets.
 pub(crate) fn without_members(file: &Bytes) -> Result<Bytes, String> {
     const LEFT_OUT: [&[u8]; 3] = [b"cluster", b"members", b"members_removed"];
     let db = open(file, None)?;
@@ -62,11 +62,11 @@ pub(crate) fn without_members(file: &Bytes) -> Result<Bytes, String> {
     write(buckets, db.size_bytes())
 }
 
-/// The same file with more in the bucket of keys, at least at `index` of the log. Without a file it is
-/// a new one.
+/// The file with pairs added to the `key` bucket and its consistent index raised to at least
+/// `index`. Creates a new file if there is none.
 ///
 /// # Errors
-/// When it is no database.
+/// The file is not a database.
 pub(crate) fn with_keys(
     file: Option<&Bytes>,
     added: BTreeMap<Vec<u8>, Vec<u8>>,
@@ -86,7 +86,7 @@ pub(crate) fn with_keys(
     let meta = buckets.entry(Bytes::from_static(b"meta")).or_default();
     let mut all: BTreeMap<Vec<u8>, Vec<u8>> = std::mem::take(meta).into_iter().collect();
     let place = all.entry(CONSISTENT_INDEX.to_vec()).or_default();
-    // Eight bytes, the highest first: they are ordered as numbers are.
+    // Eight big-endian bytes compare in numeric order.
     let place_bytes = index.to_be_bytes();
     if place[..] < place_bytes[..] {
         *place = place_bytes.to_vec();
@@ -95,16 +95,15 @@ pub(crate) fn with_keys(
     write(buckets, size_bytes)
 }
 
-/// The same file without the room that is free in it.
+/// The file without its free pages.
 ///
 /// # Errors
-/// When it is no database.
+/// The file is not a database.
 pub fn defragmented(file: &Bytes) -> Result<Bytes, String> {
     write(all_buckets(&open_as_tool(file)?)?, 0)
 }
 
-/// A file that is at least so long: whatever etcd does to a file but for its defragmentation, it does
-/// not make it shorter.
+/// Writes a file of at least `size_bytes`: only defragmentation shrinks an etcd database.
 fn write(buckets: BTreeMap<Bytes, Pairs>, size_bytes: u64) -> Result<Bytes, String> {
     bolt::write(buckets, size_bytes).map(Bytes::from).map_err(failed_to_write)
 }
@@ -118,8 +117,8 @@ fn all_buckets(db: &Db) -> Result<BTreeMap<Bytes, Pairs>, String> {
     Ok(buckets)
 }
 
-/// The same file at another place in the log, with these members and nothing of those before (N5), and
-/// with a higher revision where that is wanted: from which to which it went.
+/// The file with a new log position and a replaced membership. If a revision bump is requested,
+/// also returns the old and the new revision.
 pub(crate) fn for_members(
     file: &Bytes,
     membership: &Membership,
@@ -149,7 +148,7 @@ pub(crate) fn for_members(
     Ok((write(buckets, db.size_bytes())?, bumped))
 }
 
-/// Adds an entry without a key, so much further on than the last one. Gives both revisions.
+/// Appends an empty entry `by` revisions after the last one. Returns both revisions.
 fn bump(keys: &mut Pairs, by: u64) -> Result<(i64, i64), String> {
     let last = keys.last().and_then(|(key, _)| Revision::from_bucket_key(key));
     let latest = last.map_or(0, |(rev, _)| rev.main);

@@ -1,5 +1,5 @@
-//! A look at what this member has stored, for completion, panels, drills and lessons. It is no
-//! input: nothing is counted, nothing is traced, nobody waits.
+//! Read-only inspection of this member's stored data, for completion, panels, drills and lessons.
+//! It is not an input, so it has no effect on counters, traces or pending requests.
 
 use frame::{
     AuthView, KnownMember, LeaseView, Look, LookRange, Looked, NodeView, PairView, PairsView,
@@ -14,7 +14,7 @@ use super::{PERMS, State, look_tree};
 use crate::MemberInfo;
 
 impl State {
-    /// What the member with these ids has stored.
+    /// Returns the requested data, labelled with these member and cluster ids.
     pub(crate) fn look(&self, look: &Look, member_id: u64, cluster_id: u64) -> Looked {
         Looked {
             member_id,
@@ -35,10 +35,10 @@ impl State {
 
     fn look_range(&self, range: &LookRange, rev: i64) -> PairsView {
         let last = i64::from(range.skip) + i64::from(range.limit);
-        // Where a row of a tree ends, only the keys themselves tell.
+        // Tree rows group keys, so the limit can be applied only after all keys are read.
         let limit = if range.limit == 0 || range.as_tree { 0 } else { last };
         let options = RangeOptions { rev, limit, ..RangeOptions::default() };
-        // What is compacted or still to come cannot be seen.
+        // A compacted or future revision gives an empty view.
         let Ok(found) = self.store.range(&range.key, &range.range_end, options) else {
             return PairsView::default();
         };
@@ -48,7 +48,7 @@ impl State {
             let pairs = found.kvs.iter().skip(skip).map(|kv| self.look_pair(kv, range)).collect();
             return PairsView { pairs, count, pair_count: count };
         }
-        // All keys are the range of a key of one zero byte.
+        // A key of one zero byte selects all keys and is not a prefix.
         let from = if range.key == [0] { 0 } else { range.key.len() };
         let rows = look_tree::rows(&found.kvs, from);
         let wanted = rows.iter().skip(skip).take(if limit == 0 { usize::MAX } else { limit });
@@ -90,7 +90,7 @@ impl State {
         ids.sort_unstable();
         let view = |id: i64| LeaseView {
             id,
-            // The time that is left is the leader's to know; what was granted is everybody's.
+            // Only the leader knows the remaining TTL; every member knows the granted one.
             granted_ttl_s: lessor.time_to_live(id, 0).map_or(0, |lease| lease.granted_ttl_s),
             keys: lessor.keys(id).map(|key| key.to_vec()).collect(),
         };

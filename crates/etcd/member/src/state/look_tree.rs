@@ -1,9 +1,9 @@
-//! How a look draws keys as a tree: those that go on alike up to the next `/` make one row. etcd has
-//! no such thing.
+//! Groups keys for the tree view: keys with the same prefix up to the next `/` form one row. This
+//! has no counterpart in etcd.
 
 use proto::mvccpb::KeyValue;
 
-/// The keys of each row. All begin with the same `from` bytes, and are in order; no row is empty.
+/// The keys of each row. `kvs` must be sorted and share their first `from` bytes. No row is empty.
 pub(super) fn rows(kvs: &[KeyValue], from: usize) -> Vec<&[KeyValue]> {
     let is_one = |a: &KeyValue, b: &KeyValue| match cut(&a.key, from) {
         Some(prefix) => b.key.starts_with(prefix),
@@ -12,9 +12,8 @@ pub(super) fn rows(kvs: &[KeyValue], from: usize) -> Vec<&[KeyValue]> {
     kvs.chunk_by(is_one).collect()
 }
 
-/// What a row of more than one key is called: the beginning of its keys up to the first `/` after
-/// their first `from` bytes, where one that is right there does not count, so that no row is called
-/// `/` alone. None where the key stands for itself.
+/// The name of a key's group: its prefix up to the first `/` after the first `from` bytes. A `/`
+/// directly at `from` is skipped, so that no row is named just `/`. `None` if the key is a leaf.
 pub(super) fn cut(key: &[u8], from: usize) -> Option<&[u8]> {
     let after = from + 1;
     let at = key.get(after..)?.iter().position(|byte| *byte == b'/')?;
@@ -38,7 +37,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_that_go_on_alike_to_a_slash_make_one_row() {
+    fn keys_sharing_a_prefix_up_to_a_slash_form_one_row() {
         let keys = ["/a/x", "/a/y", "/b", "/b/", "/b/c/d", "/b0", "c", "c/", "c//d"];
         for (prefix, expected) in [
             ("", &[("/a/", 2), ("/b", 1), ("/b/", 2), ("/b0", 1), ("c", 1), ("c/", 2)][..]),

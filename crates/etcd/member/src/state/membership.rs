@@ -1,10 +1,10 @@
-//! The cluster's members as the log tells them, and which changes of them are allowed
-//! (`etcdserver/api/membership/cluster.go`; rules M3 to M10).
+//! The cluster membership as built from the log, and the rules for changing it
+//! (`etcdserver/api/membership/cluster.go`).
 //!
-//! Two kinds of checks stand here: those that every member makes when it applies a change
-//! ([`Membership::validate`], deterministic), and the started-quorum rules of a strict
-//! reconfiguration that the asked member makes before it proposes ([`Membership::is_ready_to_add`]
-//! and its like). Who is connected to whom is not known here.
+//! There are two kinds of checks: the deterministic ones that every member makes when it applies a
+//! change ([`Membership::validate`]), and the strict reconfiguration checks for a started quorum
+//! that the receiving member makes before it proposes ([`Membership::is_ready_to_add`] and
+//! similar). Connectivity is not checked here.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,7 +20,7 @@ use crate::order;
 const CLUSTER_VERSION: &[u8] = b"clusterVersion";
 const DOWNGRADE: &[u8] = b"downgrade";
 
-/// A downgrade as that bucket has it.
+/// A downgrade as stored in that bucket.
 #[derive(Serialize, Deserialize)]
 struct Downgrade {
     #[serde(rename = "target-version")]
@@ -32,16 +32,16 @@ struct Downgrade {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Membership {
     members: BTreeMap<u64, MemberInfo>,
-    /// Ids that may never come back (M8).
+    /// Removed ids, which may never be reused.
     removed: BTreeSet<u64>,
     /// `3.4.0` once the leader has set it.
     cluster_version: Option<String>,
-    /// The version that a downgrade is on to.
+    /// The target version of a downgrade in progress.
     downgrade: Option<String>,
 }
 
 impl Membership {
-    /// A cluster of these, with nothing removed yet.
+    /// A cluster of these members, with no removed ids.
     pub fn new(members: impl IntoIterator<Item = MemberInfo>) -> Self {
         let members = members.into_iter().map(|member| (member.id, member)).collect();
         Membership { members, ..Membership::default() }
@@ -91,10 +91,10 @@ impl Membership {
         }
     }
 
-    /// Whether a committed change may take effect (M3, M6, M10). The same answer on every member.
+    /// Whether a committed change may take effect. The result is the same on every member.
     ///
     /// # Errors
-    /// etcd's text for the caller; the change is then applied as one that changes nothing.
+    /// etcd's error for the caller; the change is then applied as a no-op.
     pub fn validate(&self, change: &Change, max_learners: u32) -> Result<(), Status> {
         let id = change.node_id;
         if self.removed.contains(&id) {
@@ -135,7 +135,7 @@ impl Membership {
         }
     }
 
-    /// Takes a validated change in.
+    /// Applies a validated change.
     pub(super) fn apply(&mut self, change: &Change, profile: Profile) {
         let keeps_learners = profile >= Profile::V3_6;
         let id = change.node_id;
@@ -155,7 +155,8 @@ impl Membership {
             Kind::Update { member } => {
                 if let Some(known) = self.members.get_mut(&id) {
                     known.peer_urls = member.peer_urls.clone();
-                    // `member update` sends no learner flag, and etcd took that as its word up to 3.5.
+                    // `member update` sends no learner flag, which etcd up to 3.5 took to mean
+                    // false.
                     known.is_learner = member.is_learner || (keeps_learners && known.is_learner);
                 }
             }
@@ -163,25 +164,26 @@ impl Membership {
         }
     }
 
-    /// M4: enough voters have started that one more, not yet started, leaves a quorum.
+    /// Whether the started voters still form a quorum after adding one that has not started.
     pub fn is_ready_to_add(&self) -> bool {
         let voters = self.voters().count() + 1;
         let started = self.voters().filter(|member| member.is_started()).count();
-        // The way from one member to two goes through a moment without redundancy.
+        // Growing from one member to two is allowed, although quorum is lost until the second
+        // starts.
         if started == 1 && voters == 2 {
             return true;
         }
         started > voters / 2
     }
 
-    /// M4: a started quorum is left without that voter.
+    /// Whether the started voters still form a quorum without this one.
     pub fn is_ready_to_remove(&self, id: u64) -> bool {
         let left: Vec<&MemberInfo> = self.voters().filter(|member| member.id != id).collect();
         let started = left.iter().filter(|member| member.is_started()).count();
         started > left.len() / 2
     }
 
-    /// M4: as for adding a voter, with the learner counted among them.
+    /// Whether the started voters form a quorum when this learner is counted as a voter.
     pub fn is_ready_to_promote(&self, id: u64) -> bool {
         let promoted = self.members.get(&id).filter(|member| member.is_learner);
         let all = self.voters().chain(promoted);
@@ -212,8 +214,8 @@ impl Membership {
         vec![("cluster", cluster), ("members", members), ("members_removed", removed)]
     }
 
-    /// The members as the v2 store tells them (`membersFromStore`). Names that it does not know yet
-    /// come from the backend: those of the first members are in the entries that add them.
+    /// Reads the members from the v2 store (`membersFromStore`). Names that are not published yet
+    /// come from the backend, which has those of the initial members from their bootstrap entries.
     pub(super) fn from_v2(v2: &v2store::Store, backend: &Membership) -> Result<Self, String> {
         let mut this = Membership::default();
         for name in v2.names(attributes::MEMBERS) {
@@ -275,7 +277,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn buckets_come_back_as_they_were() {
+    fn membership_round_trips_through_its_buckets() {
         let member = |id, name: &str| MemberInfo { id, name: name.into(), ..MemberInfo::default() };
         let mut membership = Membership::new([member(0xab, "m1"), member(0x2, "")]);
         membership.removed.insert(0x9);

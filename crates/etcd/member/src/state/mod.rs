@@ -1,21 +1,21 @@
-//! The state room: everything that the log builds, and nothing else.
+//! The state layer: the replicated state machine.
 //!
-//! Mirrors the appliers of `etcdserver/apply*.go`, `api/membership`, `api/v3alarm` and what is
-//! stored in `mvcc/backend`. Keys, leases, users, members, alarms and the v2 tree are a function of
-//! the log: [`State::apply`], [`State::apply_v2`] and [`State::change_members`] get an entry and
-//! the time, and see no peer, no client, no configuration of this member's own. An error here is
-//! the same error on every member, so it is an answer, never a reason to stop.
+//! Mirrors the appliers of `etcdserver/apply*.go`, `api/membership`, `api/v3alarm` and the contents
+//! of `mvcc/backend`. Keys, leases, users, members, alarms and the v2 tree are a function of the
+//! log: [`State::apply`], [`State::apply_v2`] and [`State::change_members`] get an entry and the
+//! time, and see no peer, client or local configuration. An error here is the same on every member,
+//! so it is a response and never fatal.
 //!
-//! What a member may change by itself is in [`Own`]: who watches over leases, who watches the v2
-//! tree, how long the backend's file is. None of it is in the image.
+//! Local changes go through [`Own`]: lease expiry, v2 watchers and the size of the backend file.
+//! None of that is in the image.
 //!
-//! A raft snapshot, a restart and the comparison of members all need the state as bytes. One image
-//! serves all three: the backend's buckets with etcd's names, keys and values (N3). Its digest is what
-//! checkers compare at the same index, where [`MemberConfig::digest_every_entries`] asks for it.
-//! `backend` makes the file around the buckets, and `commit` says when it is written.
+//! The image is the state as bytes: the backend's buckets with etcd's names, keys and values. Raft
+//! snapshots, restarts and the comparison of members all use it. Checkers compare its digest at
+//! equal indexes if [`MemberConfig::digest_every_entries`] is set. `backend` builds the file from
+//! the buckets, and `commit` decides when it is written.
 //!
-//! Left out: tokens and quotas, which are the answering member's; the physical half of a
-//! compaction, which is done at once.
+//! Left out: tokens and quotas, which are local to the responding member, and a separate physical
+//! compaction phase, because compaction completes at once.
 
 mod alarms;
 mod apply;
@@ -62,16 +62,16 @@ pub(crate) struct State {
     auth: auth::AuthStore,
     membership: Membership,
     alarms: Alarms,
-    /// The old tree, which also tells who is a member (`/0`).
+    /// The v2 store, which also records the membership (`/0`).
     v2: v2store::Store,
     profile: Profile,
     /// The last entry that was applied.
     applied: u64,
-    /// Entries up to here are in the backend that the start found: keys, leases, users and alarms have
-    /// them already (X8).
+    /// The backend contained the entries up to this index at startup, so they are not applied again
+    /// to keys, leases, users and alarms.
     backend_index: u64,
     commits: Commits,
-    /// The release whose schema the backend has, where it says so: since 3.6. Each member's own.
+    /// The storage version recorded in the backend (since 3.6). Local to each member.
     storage_version: Option<String>,
     planted: Option<PlantedBug>,
 }
@@ -85,7 +85,7 @@ pub(crate) const PERMS: &str = "/2";
 const FINISHED_COMPACT_REV: &[u8] = b"finishedCompactRev";
 const SCHEDULED_COMPACT_REV: &[u8] = b"scheduledCompactRev";
 
-/// L10: off by default.
+/// Lease checkpoints are off by default.
 fn with_checkpoints(lessor: Lessor, config: &MemberConfig) -> Lessor {
     if config.lease_checkpoint {
         lessor.with_checkpoints(limits::LEASE_CHECKPOINT_US)
@@ -94,7 +94,7 @@ fn with_checkpoints(lessor: Lessor, config: &MemberConfig) -> Lessor {
     }
 }
 
-/// What was compacted last; nothing before the first time.
+/// The `meta` pairs for the last compaction; empty before the first.
 fn meta_bucket(compact_rev: i64) -> Pairs {
     if compact_rev < 0 {
         return Vec::new();
@@ -104,7 +104,7 @@ fn meta_bucket(compact_rev: i64) -> Pairs {
     [FINISHED_COMPACT_REV, SCHEDULED_COMPACT_REV].map(|key| (key.to_vec(), value.clone())).to_vec()
 }
 
-/// The switches of the store for a release.
+/// The store's behaviour switches for a release.
 fn rules(profile: Profile) -> Rules {
     match profile {
         Profile::V3_3 | Profile::V3_4 => Rules::V3_4,
@@ -114,7 +114,7 @@ fn rules(profile: Profile) -> Rules {
     }
 }
 
-/// Which patch releases of etcd the users' store follows: 3.6.17 is late (A7, A10).
+/// The patch level that the auth store emulates; 3.6.17 counts as a late patch.
 fn patches(profile: Profile) -> auth::Patches {
     match profile {
         Profile::V3_6 => auth::Patches::Late,
@@ -123,9 +123,9 @@ fn patches(profile: Profile) -> auth::Patches {
     }
 }
 
-/// How a state begins and comes back.
+/// Creation and recovery.
 impl State {
-    /// Before the first entry.
+    /// The empty state before the first entry.
     pub(crate) fn new(config: &MemberConfig) -> Self {
         let parts = (
             Store::with_rules(rules(config.profile)),
@@ -166,9 +166,9 @@ impl State {
         }
     }
 
-    /// What a data directory holds, with the snapshot that the log goes on from: its index and what
-    /// it says beside the backend. Also gives what the start has to write: a received database
-    /// becomes the backend, and a new member gets an empty one.
+    /// Recovers the state from a data directory and from the index and data of the snapshot that
+    /// the log continues from. Also returns the write needed at startup: renaming a received
+    /// database to the backend, or creating an empty one for a new member.
     ///
     /// # Errors
     /// The text of etcd's fatal log line.
@@ -183,7 +183,8 @@ impl State {
             Some(db) => State::from_db(db, config)?,
             None => State::new(config),
         };
-        // Who is a member is told by the log, which goes on from the snapshot and not from the backend.
+        // Membership is rebuilt from the log, which continues from the snapshot, not from the
+        // backend.
         state.recover_v2(agreed)?;
         state.applied = index;
         state.commits = Commits::new(index.max(state.backend_index));
@@ -194,11 +195,11 @@ impl State {
         Ok((state, Some(DiskOp::Replace { path: DB.into(), bytes })))
     }
 
-    /// A snapshot of the leader's at `index` takes the place of everything: what it says beside the
-    /// backend, and the backend's file.
+    /// Replaces the whole state with the leader's snapshot at `index`: the v2 image and the backend
+    /// file.
     ///
     /// # Errors
-    /// When one of the two cannot be read; then all is as it was.
+    /// Either part is unreadable; the state is then unchanged.
     pub(crate) fn install(
         &mut self,
         config: &MemberConfig,
@@ -215,9 +216,9 @@ impl State {
         Ok(())
     }
 
-    /// The reverse of [`State::v2_image`]; nothing is what there is before the first entry. The
-    /// backend, which may be ahead, adds what the v2 store does not know: downgrades, and names
-    /// that were not published yet.
+    /// The reverse of [`State::v2_image`]; an empty image is the state before the first entry. The
+    /// backend, which may be ahead, supplies the data that the v2 store lacks: downgrades, and
+    /// names that are not published yet.
     pub(crate) fn recover_v2(&mut self, image: &[u8]) -> Result<(), String> {
         let backend = std::mem::take(&mut self.membership);
         if !image.is_empty() {
@@ -229,14 +230,14 @@ impl State {
         Ok(())
     }
 
-    /// Goes on to the entry at `index`, which is to be applied now.
+    /// Advances to the entry at `index`, which is about to be applied.
     pub(crate) fn go_on_to(&mut self, index: u64) {
         assert!(index == self.applied + 1, "entries are applied in order");
         self.applied = index;
     }
 }
 
-/// What there is to read.
+/// Accessors.
 impl State {
     pub(crate) fn store(&self) -> &Store {
         &self.store
@@ -254,12 +255,12 @@ impl State {
         &self.membership
     }
 
-    /// Whose schema the backend has, as 3.6 finds it out.
+    /// The backend's storage version, as 3.6 detects it.
     pub(crate) fn storage_version(&self) -> &str {
         self.written_storage_version().unwrap_or(UNTOLD_STORAGE_VERSION)
     }
 
-    /// The same as the database says it, if it does.
+    /// The storage version recorded in the database, if any.
     pub(crate) fn written_storage_version(&self) -> Option<&str> {
         self.storage_version.as_deref()
     }
@@ -302,7 +303,7 @@ impl State {
         buckets
     }
 
-    /// Feeds the buckets, in order of names, and their pairs: names, keys and values.
+    /// Passes each bucket's name, keys and values to `feed`, in order of bucket name.
     pub(crate) fn feed_buckets(&self, mut feed: impl FnMut(&[u8])) {
         let mut buckets = self.small_buckets();
         buckets.push(("key", Pairs::new()));
@@ -321,12 +322,12 @@ impl State {
         }
     }
 
-    /// What a snapshot holds beside the backend: the v2 store, and so who is a member.
+    /// The snapshot data outside the backend: the v2 store, which includes the membership.
     pub(crate) fn v2_image(&self) -> Vec<u8> {
         self.v2.save().into_bytes()
     }
 
-    /// One number for all of it: equal on all members that have applied the same entries.
+    /// A digest of the whole state: equal on all members that have applied the same entries.
     pub(crate) fn digest(&self) -> u64 {
         let mut hash = Xxh3::new();
         self.feed_buckets(|bytes| {

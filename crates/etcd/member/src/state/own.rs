@@ -1,9 +1,8 @@
-//! What a member does to its state by itself, beside the log.
+//! Local changes that a member makes to its state outside the log.
 //!
-//! Of a lease the log knows how long it was granted; when it ends is the leader's to watch
-//! (`lease/lessor.go`). Watchers and statistics of the v2 tree, and the length of the backend's
-//! file, are each member's own. Nothing here is in the image, and nothing here changes what an
-//! entry does.
+//! The log records a lease's granted TTL, but the leader tracks its expiry (`lease/lessor.go`). The
+//! v2 store's watchers and statistics, and the size of the backend file, are local to each member.
+//! None of this is in the image or affects how an entry is applied.
 
 use std::ops::Deref;
 
@@ -18,7 +17,7 @@ use crate::io::DiskOp;
 use crate::version::UNTOLD_STORAGE_VERSION;
 use crate::{Micros, limits};
 
-/// The state to read, and these few things to do with it.
+/// Read access to the state, plus the permitted local changes.
 pub(crate) struct Own<'a> {
     state: &'a mut State,
 }
@@ -37,9 +36,9 @@ impl State {
     }
 }
 
-/// Leases, as their primary (L4 to L6, L10).
+/// The operations of the primary lessor.
 impl Own<'_> {
-    /// From now on this member watches over the leases, and gives each of them some time more.
+    /// Makes this member the primary lessor and extends every lease.
     pub(crate) fn promote_lessor(&mut self, now: Micros, election_timeout_us: Micros) {
         self.state.lessor.promote(now, election_timeout_us);
     }
@@ -106,7 +105,7 @@ impl Own<'_> {
         self.state.v2.remove_watcher(watcher);
     }
 
-    /// What v2's watchers have not been told yet.
+    /// Takes the events not yet sent to v2 watchers.
     pub(crate) fn take_v2_notices(&mut self) -> Vec<Notice> {
         self.state.v2.take_notices()
     }
@@ -122,7 +121,7 @@ impl Own<'_> {
         self.state.db_file(in_log)
     }
 
-    /// The file anew, without free pages.
+    /// Rewrites the file without free pages.
     pub(crate) fn defragment(
         &mut self,
         in_log: impl FnOnce(u64) -> (u64, ConfState),

@@ -1,5 +1,5 @@
-//! The bucket `meta` of a backend: which entries of the log are in the file, and for which release
-//! it is (`etcdserver/cindex`, `storage/schema`).
+//! The backend's `meta` bucket: the log position and the storage version (`etcdserver/cindex`,
+//! `storage/schema`).
 
 use proto::raftpb::ConfState;
 
@@ -11,16 +11,16 @@ pub(super) const TERM: &[u8] = b"term";
 pub(super) const CONF_STATE: &[u8] = b"confState";
 pub(super) const STORAGE_VERSION: &[u8] = b"storageVersion";
 
-/// Where in the log a backend stands.
+/// The log position of a backend.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Place {
     /// The last entry that is in it.
     pub(crate) index: u64,
-    /// Since 3.5 the backend has these two as well.
+    /// The term and the configuration, stored since 3.5.
     pub(crate) since_3_5: Option<(u64, ConfState)>,
-    /// Since 3.6 it says of which version it is.
+    /// Stored since 3.6.
     pub(crate) storage_version: Option<String>,
-    /// What the file is to be wrong about.
+    /// An injected bug that makes the file wrong.
     pub(crate) planted: Option<PlantedBug>,
 }
 
@@ -51,7 +51,7 @@ impl Place {
     }
 }
 
-/// `raftpb.ConfState` as Go's encoder has it: what is empty is left out, but for the flag.
+/// `raftpb.ConfState` as Go encodes it: empty lists are omitted, `auto_leave` never is.
 fn conf_state_json(state: &ConfState) -> String {
     let mut json = String::from("{");
     let lists = [

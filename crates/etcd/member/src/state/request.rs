@@ -1,6 +1,7 @@
-//! The log's requests: read from their bytes, and in a few words.
+//! Decodes and labels the requests in the log.
 //!
-//! 3.4 and 3.5 write those of v2 as bare `Request` messages, those of v3 inside of others.
+//! 3.4 and 3.5 write v2 requests as bare `Request` messages and wrap v3 requests in
+//! `InternalRaftRequest`.
 
 use bytes::Bytes;
 use prost::Message;
@@ -8,8 +9,8 @@ use proto::etcdserverpb::{InternalRaftRequest, Request};
 
 use super::attributes::{VERSION, attributes_id, read_attributes};
 
-/// Reads an entry. What is no request of v3's is a bare one of v2's, which comes in `v2`: its second
-/// field, the method's name, is none of the messages that stand there in a request of v3's.
+/// Decodes an entry. A bare v2 request fails to decode as v3, because its second field is a method
+/// name rather than a message; it is returned in the field `v2`.
 pub(crate) fn decode(data: &Bytes) -> Result<InternalRaftRequest, prost::DecodeError> {
     InternalRaftRequest::decode(data.clone()).or_else(|error| {
         let v2 = Request::decode(data.clone()).map_err(|_| error)?;
@@ -24,7 +25,7 @@ pub(crate) fn request_id(request: &InternalRaftRequest) -> u64 {
     }
 }
 
-/// A few words for the log cell of an entry that is no membership change.
+/// A short label for an entry that is not a membership change.
 pub(crate) fn label(data: &Bytes) -> String {
     if data.is_empty() {
         return "empty".into();
@@ -90,9 +91,9 @@ fn label_v2(request: &Request) -> String {
 mod tests {
     use super::*;
 
-    /// The two kinds of entries are told apart by their bytes alone.
+    /// The two kinds of entries are distinguished by their bytes alone.
     #[test]
-    fn requests_of_v2_and_v3_are_told_apart() {
+    fn v2_and_v3_requests_are_distinguished() {
         let methods = ["PUT", "POST", "DELETE", "QGET", "SYNC"];
         for (method, path) in
             methods.iter().flat_map(|m| ["", "/1/a", "/0/version"].map(|p| (m, p)))

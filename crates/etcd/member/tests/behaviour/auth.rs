@@ -1,4 +1,4 @@
-//! Users, roles and permissions through the API (A1 to A14).
+//! Users, roles and permissions through the API.
 
 use proto::authpb::{Permission, permission};
 use proto::etcdserverpb::{
@@ -99,7 +99,7 @@ fn a_password_never_enters_the_log() {
 }
 
 #[test]
-fn a_request_needs_a_user_who_may() {
+fn a_request_needs_an_authorized_user() {
     let (mut lab, root, alice) = guarded(1);
     assert_eq!(put_as(&mut lab, &Metadata::default(), 0, "a"), Err(error::user_empty()));
     let stranger = with_token("abcdefghijklmnop.3");
@@ -126,7 +126,7 @@ fn wrong_names_and_passwords_look_alike() {
 }
 
 #[test]
-fn a_token_is_good_at_every_member_as_soon_as_it_is_given() {
+fn a_new_token_is_valid_on_every_member_at_once() {
     let (mut lab, _, _) = guarded(3);
     let (asked, slow) = (lab.leader(), lab.follower());
     let alice = lab.log_in(asked, "alice", "a").unwrap();
@@ -163,14 +163,14 @@ fn a_token_lives_five_minutes_after_its_last_use() {
 }
 
 #[test]
-fn a_change_of_permissions_that_comes_first_in_the_log_counts() {
+fn an_earlier_permission_change_in_the_log_takes_effect() {
     let (mut lab, root, alice) = guarded(1);
     let revoke = AuthRoleRevokePermissionRequest {
         role: "ab".into(),
         key: bytes("a"),
         range_end: bytes("c"),
     };
-    // Both pass the check at the API in one instant (A14).
+    // Both requests pass the API's check in the same instant; the check at apply time decides.
     let first = lab.begin_as(&root, 0, method::auth::ROLE_REVOKE_PERMISSION, &revoke);
     let second = lab.begin_as(&alice, 0, method::kv::PUT, &put("a", "v"));
     lab.finish::<AuthRoleRevokePermissionResponse>(first).unwrap();
@@ -195,12 +195,12 @@ fn a_changed_password_ends_the_users_tokens() {
 }
 
 #[test]
-fn a_certificate_stands_for_the_user_of_its_common_name() {
+fn a_certificate_authenticates_its_common_name() {
     let (mut lab, ..) = guarded(1);
     let certified = |name: &str| Metadata { common_name: Some(name.into()), ..Metadata::default() };
     put_as(&mut lab, &certified("alice"), 0, "a").unwrap();
     assert_eq!(put_as(&mut lab, &certified("alice"), 0, "x"), Err(error::permission_denied()));
-    // A token says more than a certificate.
+    // A token takes precedence over a certificate.
     let both = Metadata { token: Some("no.1".into()), ..certified("root") };
     assert_eq!(put_as(&mut lab, &both, 0, "x"), Err(error::invalid_auth_token()));
     lab.seats[0].config.client_cert_auth = false;
@@ -210,7 +210,7 @@ fn a_certificate_stands_for_the_user_of_its_common_name() {
 }
 
 #[test]
-fn a_watch_is_refused_in_full_words() {
+fn a_denied_watch_reports_the_full_error() {
     let (mut lab, _, alice) = guarded(1);
     let refused = |lab: &mut Lab, who: &Metadata, key| {
         let call = lab.open_as(who, 0, method::watch::WATCH);
@@ -226,7 +226,7 @@ fn a_watch_is_refused_in_full_words() {
 }
 
 #[test]
-fn a_lease_is_no_way_around_its_keys() {
+fn revoking_a_lease_needs_permission_for_its_keys() {
     let (mut lab, root, alice) = guarded(1);
     let grant = proto::etcdserverpb::LeaseGrantRequest { id: 7, ttl: 60 };
     let _: proto::etcdserverpb::LeaseGrantResponse =
@@ -248,13 +248,13 @@ fn a_lease_is_no_way_around_its_keys() {
             &request,
         )
     };
-    // Recorded of 3.4.23 and 3.5.1: the names of its keys are everybody's to see.
+    // Recorded from 3.4.23 and 3.5.1: any user can see the names of a lease's keys.
     assert_eq!(ask(&mut lab, true).unwrap().keys, ["x"]);
     assert_eq!(ask(&mut lab, false).unwrap().granted_ttl, 60);
 }
 
 #[test]
-fn members_and_maintenance_are_roots() {
+fn membership_and_maintenance_require_root() {
     let (mut lab, root, alice) = guarded(1);
     let add =
         MemberAddRequest { peer_ur_ls: vec!["http://10.0.0.9:2380".into()], is_learner: true };
@@ -287,7 +287,7 @@ fn leases_end_and_members_publish_while_auth_is_on() {
 }
 
 #[test]
-fn a_lock_is_taken_in_the_callers_name_and_given_up_in_nobodys() {
+fn a_lock_uses_the_callers_credentials_but_its_cleanup_does_not() {
     let (mut lab, root, alice) = guarded(1);
     let lock = |lab: &mut Lab, who: &Metadata, name: &str| {
         let request = LockRequest { name: bytes(name), lease: 0 };
@@ -302,7 +302,7 @@ fn a_lock_is_taken_in_the_callers_name_and_given_up_in_nobodys() {
     lab.run(S);
     lab.cancel(waits);
     lab.run(S);
-    // As in etcd: who cleans up has no name, and so the key stays until its lease ends.
+    // As in etcd, the cleanup has no credentials, so the key stays until its lease ends.
     let range: RangeResponse =
         lab.call_as(&root, 0, method::kv::RANGE, &get_range("a/", "a0")).unwrap();
     assert_eq!(range.count, 2);

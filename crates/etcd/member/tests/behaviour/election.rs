@@ -1,4 +1,4 @@
-//! The service Election (Y5, Y6).
+//! The Election service.
 
 use bytes::Bytes;
 use member::CallId;
@@ -42,7 +42,7 @@ fn not_leader() -> Status {
 }
 
 #[test]
-fn candidates_lead_in_the_order_of_their_coming() {
+fn candidates_lead_in_arrival_order() {
     let mut lab = Lab::new(1);
     assert_eq!(leader(&mut lab), Err(status(Code::Unknown, "election: no leader")));
     lab.grant(0, 1, 60);
@@ -56,7 +56,7 @@ fn candidates_lead_in_the_order_of_their_coming() {
     assert_eq!(lab.answer::<CampaignResponse>(second), None);
     resign(&mut lab, &first).unwrap();
     let won: CampaignResponse = lab.finish(second).unwrap();
-    // The header is that of the candidacy, not of the victory.
+    // The header is from when the key was put, not from when the candidate won.
     assert_eq!(won.header.unwrap().revision, 3);
     assert_eq!(place(&won.leader.unwrap()), (bytes("e"), bytes("e/2a"), 3, 0x2a));
     assert_eq!(leader(&mut lab).unwrap(), "two");
@@ -71,7 +71,7 @@ fn a_leader_proclaims_until_it_has_resigned() {
     assert_eq!(leader(&mut lab).unwrap(), "more");
     assert_eq!(resign(&mut lab, &key).unwrap().header.unwrap().revision, 4);
     assert_eq!(proclaim(&mut lab, &key, "again"), Err(not_leader()));
-    // Who leads no more may resign all the same.
+    // Resigning succeeds even for a former leader.
     assert_eq!(resign(&mut lab, &key).unwrap().header.unwrap().revision, 4);
 }
 
@@ -87,7 +87,7 @@ fn campaigning_again_proclaims_the_new_value() {
 }
 
 #[test]
-fn a_request_must_say_who_leads() {
+fn proclaim_and_resign_require_a_leader_key() {
     let mut lab = Lab::new(1);
     let missing = status(Code::Unknown, "\"leader\" field must be provided");
     let proclaim = ProclaimRequest { leader: None, value: bytes("x") };
@@ -137,7 +137,7 @@ fn an_observer_sees_leaders_and_their_values_one_after_the_other() {
     lab.cancel(call);
     lab.revoke(0, 2).unwrap();
     assert_eq!(seen(&mut lab, call), []);
-    // One who comes late hears of the present leader first.
+    // A late observer gets the current leader first.
     win(&mut lab, 0, 1, "late");
     let call = lab.open(1, method::election::OBSERVE);
     lab.say(call, &LeaderRequest { name: bytes("e") });
@@ -145,7 +145,7 @@ fn an_observer_sees_leaders_and_their_values_one_after_the_other() {
 }
 
 #[test]
-fn an_observer_without_a_request_or_without_its_leader_is_let_go() {
+fn observe_ends_without_a_request_or_a_required_leader() {
     let mut lab = Lab::new(3);
     let call = lab.open(0, method::election::OBSERVE);
     lab.close_send(call);

@@ -1,5 +1,5 @@
-//! What lies on a member's disk, and what comes of it: the backend and its place in the log, segments,
-//! snapshots, the stream of the database, rot and backups (N1 to N3, X8, X10).
+//! A member's files on disk: the backend and its log position, WAL segments, snapshots, the
+//! Snapshot stream, corruption and backups.
 
 use std::collections::BTreeMap;
 
@@ -64,7 +64,7 @@ fn a_new_directory_has_etcds_files() {
 }
 
 #[test]
-fn the_log_is_cut_into_files_and_old_ones_are_given_up() {
+fn the_wal_is_cut_into_segments_and_old_ones_are_purged() {
     let mut lab = Lab::with(1, often);
     for n in 0..200 {
         lab.put(0, "a", &n.to_string());
@@ -85,7 +85,7 @@ fn the_log_is_cut_into_files_and_old_ones_are_given_up() {
 }
 
 #[test]
-fn a_backend_ahead_of_its_snapshot_is_not_applied_to_again() {
+fn entries_already_in_the_backend_are_not_reapplied() {
     for snapshot_count in [10, 100_000] {
         let mut lab = Lab::with(3, |config| {
             often(config);
@@ -100,7 +100,7 @@ fn a_backend_ahead_of_its_snapshot_is_not_applied_to_again() {
         let index = index_of(&lab.seats[1].disk.files[DB]);
         assert_eq!(index, lab.status(1).applied, "a good end writes it all down");
         lab.put(0, "a", "meanwhile");
-        // The others tell a digest of their state at every entry, and so does this one again.
+        // Every member traces a state digest at every entry, including this one after its restart.
         lab.start(1);
         lab.settle();
         assert_eq!(lab.get(1, "a").as_deref(), Some("meanwhile"));
@@ -109,7 +109,7 @@ fn a_backend_ahead_of_its_snapshot_is_not_applied_to_again() {
 }
 
 #[test]
-fn a_crash_between_the_database_and_its_snapshot_costs_nothing() {
+fn a_crash_between_backend_and_snapshot_loses_nothing() {
     let mut lab = Lab::with(1, often);
     for n in 0..30 {
         lab.put(0, "a", &n.to_string());
@@ -117,7 +117,7 @@ fn a_crash_between_the_database_and_its_snapshot_costs_nothing() {
     lab.run(S);
     lab.stop(0);
     let files = lab.seats[0].disk.files.clone();
-    // The newest snapshots never came to be, or their records did not.
+    // Simulate that the newest snapshots, or their records, were never written.
     for gone in 1..=paths(&lab, 0, ".snap").len() {
         lab.seats[0].disk.files.clone_from(&files);
         for path in paths(&lab, 0, ".snap").iter().rev().take(gone) {
@@ -125,7 +125,7 @@ fn a_crash_between_the_database_and_its_snapshot_costs_nothing() {
         }
         lab.forget_digests();
         lab.start(0);
-        // Without any of them the log would have to begin at its beginning.
+        // With no snapshot at all, the log would have to start at index 0.
         lab.run(S);
         match lab.seats[0].ended.clone() {
             Some(ended) => {
@@ -141,7 +141,7 @@ fn a_crash_between_the_database_and_its_snapshot_costs_nothing() {
 }
 
 #[test]
-fn a_rotten_database_is_refused() {
+fn a_corrupt_database_is_refused() {
     let mut lab = Lab::new(1);
     lab.put(0, "a", "1");
     lab.stop(0);
@@ -157,14 +157,14 @@ fn a_rotten_database_is_refused() {
 
 const WAL: &str = "member/wal/0000000000000000-0000000000000000.wal";
 
-/// A log of these records, each with the sum that it should have.
+/// A log of these records, each with a correct checksum.
 fn log_of(records: &[(wal::RecordType, &[u8])]) -> Vec<u8> {
     let (mut encoder, mut bytes) = (wal::Encoder::new(0), Vec::new());
     records.iter().for_each(|(kind, data)| encoder.encode_raw(*kind, data, &mut bytes));
     bytes
 }
 
-/// Starts over a directory whose log has been changed: the fatal text, or none.
+/// Restarts a member after changing its files. Returns the fatal error, if any.
 fn start_over(change: impl FnOnce(&mut BTreeMap<String, Vec<u8>>)) -> (Lab, Option<String>) {
     let mut lab = Lab::new(1);
     lab.put(0, "a", "1");
@@ -182,7 +182,7 @@ fn start_over(change: impl FnOnce(&mut BTreeMap<String, Vec<u8>>)) -> (Lab, Opti
 }
 
 #[test]
-fn a_log_that_does_not_say_whose_it_is_ends_the_start_as_in_etcd() {
+fn a_wal_without_a_member_id_fails_startup_as_in_etcd() {
     use wal::RecordType::{Metadata, Snapshot};
     let (whose, none) = (&[8u8, 7, 16, 9][..], &[8u8, 0, 16, 0][..]);
     let (snapshot, late) = (&[8u8, 0, 16, 0][..], &[8u8, 0, 16, 5][..]);
@@ -237,7 +237,7 @@ fn a_backend_without_its_log_is_kept_and_ahead_of_the_new_one() {
     let index = index_of(&lab.seats[0].disk.files[DB]);
     assert!(index > lab.status(0).applied, "{index}: what comes before is not applied to it");
     while lab.status(0).applied < index {
-        // Nobody answers: it has no effect.
+        // The put gets no response and has no effect.
         let call = lab.begin(0, method::kv::PUT, &put("a", "lost"));
         lab.run(S);
         lab.cancel(call);
@@ -249,7 +249,7 @@ fn a_backend_without_its_log_is_kept_and_ahead_of_the_new_one() {
     assert_eq!(lab.range(0, &get("a")).kvs[0].version, 2);
 }
 
-/// What the member answers as its database.
+/// The database as returned by the Snapshot stream.
 fn streamed(lab: &mut Lab) -> Vec<u8> {
     let call = lab.open(0, method::maintenance::SNAPSHOT);
     lab.say(call, &SnapshotRequest::default());
@@ -260,7 +260,7 @@ fn streamed(lab: &mut Lab) -> Vec<u8> {
 }
 
 #[test]
-fn a_backend_that_is_committed_page_by_page_is_the_one_written_at_once() {
+fn incremental_commits_give_the_same_file_as_a_full_write() {
     let mut lab = Lab::with(1, often);
     let compact = |lab: &mut Lab, revision| {
         let request = CompactionRequest { revision, physical: true };
@@ -270,7 +270,7 @@ fn a_backend_that_is_committed_page_by_page_is_the_one_written_at_once() {
         lab.put(0, &format!("k{}", n % 90), &"v".repeat(n % 700));
         match n {
             100 => drop(lab.grant(0, 7, 600)),
-            // Its bucket lies before that of the keys.
+            // The users' bucket precedes the `key` bucket.
             150 => {
                 let user = AuthUserAddRequest { name: "ann".into(), ..Default::default() };
                 let _: AuthUserAddResponse = lab.call(0, method::auth::USER_ADD, &user).unwrap();
@@ -299,7 +299,7 @@ fn a_backend_that_is_committed_page_by_page_is_the_one_written_at_once() {
 }
 
 #[test]
-fn the_database_is_a_stream_with_its_sum_at_the_end() {
+fn the_snapshot_stream_ends_with_a_checksum() {
     let mut lab = Lab::new(3);
     for n in 0..300 {
         lab.put(0, &format!("k{n}"), &"v".repeat(300));
@@ -324,7 +324,7 @@ fn the_database_is_a_stream_with_its_sum_at_the_end() {
 }
 
 #[test]
-fn a_backup_starts_a_cluster_of_its_own_with_the_v2_tree_alone() {
+fn a_backup_starts_a_new_cluster_with_only_v2_data_by_default() {
     for (with_v3, snapshot_count) in [(false, 100_000), (false, 10), (true, 10)] {
         let mut lab = Lab::with(3, |config| {
             with_v2(config);
@@ -360,10 +360,10 @@ fn a_backup_starts_a_cluster_of_its_own_with_the_v2_tree_alone() {
     }
 }
 
-/// The tool of 3.4 beside a real one: what was an index is a revision (R6), hidden names and directories
-/// stay behind, and keys that expire do where that is asked for.
+/// As in the real tool of 3.4: a v2 index becomes a revision, hidden keys and directories are
+/// dropped, and so are keys with a TTL if requested.
 #[test]
-fn keys_of_the_old_tree_become_keys_of_v3() {
+fn migrate_turns_v2_keys_into_v3_keys() {
     for snapshot_count in [100_000, 10] {
         let mut lab = Lab::with(1, |config| {
             with_v2(config);

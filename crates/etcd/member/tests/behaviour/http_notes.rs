@@ -1,11 +1,11 @@
-//! The recorded answers of a real etcd 3.4.23 by HTTP, read in place and asked again in their order.
+//! Replays recorded HTTP requests to a real etcd 3.4.23 in order and compares the responses.
 
 #![allow(clippy::disallowed_methods)] // a test reads its tables from real files
 
 use crate::support::Lab;
 use crate::support::http::recorded;
 
-/// Words and answers of the notes' sections on `/version`, `/health` and API v2.
+/// The curl arguments and responses from the notes' sections on `/version`, `/health` and API v2.
 fn recordings() -> Vec<(String, String)> {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../../shared/conformance/http-notes.md");
     let Ok(text) = std::fs::read_to_string(path) else {
@@ -23,7 +23,7 @@ fn recordings() -> Vec<(String, String)> {
         .collect()
 }
 
-/// Without what the transport adds, and with everything masked that is a time or a place in the log.
+/// Removes transport headers and masks times and log positions.
 fn masked(answer: &str) -> String {
     let (head, body) = answer.split_once("\n\n").unwrap_or((answer, ""));
     let mut lines: Vec<String> = Vec::new();
@@ -54,7 +54,7 @@ fn mask_times(body: &str) -> String {
 }
 
 #[test]
-fn every_recorded_answer_is_ours() {
+fn responses_match_the_recordings() {
     let recordings = recordings();
     let mut lab = Lab::with(1, recorded);
     let mut count = 0;
@@ -64,7 +64,7 @@ fn every_recorded_answer_is_ours() {
         let status = head.split(' ').nth(1).expect("a status");
         let recorded = masked(&answer.replacen(head, status, 1));
         let ours = mask_times(ours.trim_end());
-        // How often the store was read before depends on who looked whether the member was there.
+        // The number of earlier store reads depends on the readiness checks made during recording.
         let is_store_stats = words.contains("/v2/stats/store");
         let (ours, recorded) = match is_store_stats {
             true => (without_gets(&ours), without_gets(&recorded)),

@@ -1,4 +1,4 @@
-//! KV through the API: what is refused where, and what asks the quorum.
+//! KV through the API: request validation, and which requests need a quorum.
 
 use proto::etcdserverpb::compare::CompareResult;
 use proto::etcdserverpb::response_op::Response;
@@ -14,7 +14,7 @@ use crate::support::build::{
 use crate::support::{Lab, S};
 
 #[test]
-fn every_answer_says_who_gave_it_and_at_which_revision() {
+fn every_header_has_the_member_id_and_revision() {
     let mut lab = Lab::new(3);
     for (at, revision) in [(0, 2), (1, 3), (2, 4)] {
         let response: PutResponse = lab.call(at, method::kv::PUT, &put("a", "1")).unwrap();
@@ -31,7 +31,7 @@ fn a_put_is_checked_in_etcds_order() {
     let refused = |lab: &mut Lab, put: PutRequest| {
         lab.call::<PutResponse>(0, method::kv::PUT, &put).unwrap_err()
     };
-    // P1: the key, then the value, then the lease; what the store knows comes last.
+    // The key is checked first, then the value, then the lease, and the store's contents last.
     let all_wrong = PutRequest {
         value: bytes("v"),
         lease: 9,
@@ -52,21 +52,21 @@ fn a_put_is_checked_in_etcds_order() {
 }
 
 #[test]
-fn requests_are_measured_twice() {
+fn both_etcd_and_grpc_limit_the_request_size() {
     let mut lab = Lab::with(1, |config| config.max_request_bytes = 1000);
     let sized = |lab: &mut Lab, len: usize| {
         lab.call::<PutResponse>(0, method::kv::PUT, &put("k", &"x".repeat(len)))
     };
     sized(&mut lab, 900).unwrap();
     assert_eq!(sized(&mut lab, 1000), Err(error::request_too_large()));
-    // gRPC's own bound lies half a MiB above; an empty key would be noticed only behind it.
+    // gRPC's own limit is half a MiB higher and is checked before the request is validated.
     let limit = 1000 + 512 * 1024;
     let text = format!("grpc: received message larger than max ({} vs. {limit})", limit + 7);
     assert_eq!(sized(&mut lab, limit), Err(status(Code::ResourceExhausted, &text)));
 }
 
 #[test]
-fn a_range_knows_the_past_and_refuses_what_is_not_there() {
+fn a_range_reads_past_revisions_and_rejects_unavailable_ones() {
     let mut lab = Lab::new(1);
     for value in ["1", "2", "3", "4"] {
         lab.put(0, "a", value);
@@ -90,7 +90,7 @@ fn a_range_knows_the_past_and_refuses_what_is_not_there() {
 }
 
 #[test]
-fn deletes_count_and_give_back_what_they_took() {
+fn a_delete_returns_the_count_and_previous_values() {
     let mut lab = Lab::new(1);
     lab.put(0, "a", "1");
     lab.put(0, "b", "2");
@@ -134,7 +134,7 @@ fn a_transaction_is_refused_as_a_whole() {
     let compare: Vec<Compare> = vec![nameless];
     let txn = TxnRequest { compare, ..TxnRequest::default() };
     assert_eq!(lab.txn(0, &txn), Err(error::empty_key()));
-    // T4: nothing of it is done when one of its parts cannot be.
+    // If one operation fails, none is applied.
     let mut leased = put_op("b", "");
     leased.request =
         Some(proto::etcdserverpb::request_op::Request::RequestPut(put_leased("b", "", 5)));
@@ -146,7 +146,7 @@ fn a_transaction_is_refused_as_a_whole() {
 }
 
 #[test]
-fn what_only_reads_does_not_enter_the_log() {
+fn read_only_requests_do_not_enter_the_log() {
     let mut lab = Lab::new(3);
     lab.put(0, "a", "1");
     lab.run(S);
@@ -155,7 +155,7 @@ fn what_only_reads_does_not_enter_the_log() {
     assert!(response.succeeded && response.responses.len() == 1);
     lab.range(1, &get("a"));
     assert_eq!(lab.status(0).last_index, before);
-    // An empty transaction is no transaction of ranges alone: etcd logs it.
+    // An empty transaction does not count as read-only: etcd logs it.
     assert!(lab.txn(0, &then(vec![])).unwrap().succeeded);
 }
 
@@ -201,8 +201,8 @@ fn unknown_methods_are_answered_as_grpc_does() {
 }
 
 #[test]
-fn a_write_that_runs_out_of_time_says_why() {
-    // X5, X7: nobody leads, and so it was never sent.
+fn a_timed_out_write_reports_the_cause() {
+    // There is no leader, so the write is never sent.
     let mut lab = Lab::new(3);
     let at = lab.follower();
     lab.isolate(at);
@@ -217,7 +217,7 @@ fn a_write_that_runs_out_of_time_says_why() {
     lab.isolate(at);
     lab.run(S / 2);
     assert_eq!(put_at(&mut lab, at).code, Code::Unavailable);
-    // It was sent to a leader that died, and another leads since.
+    // The write was sent to a leader that died, and another has been elected since.
     let mut lab = Lab::new(3);
     let (leader, at) = (lab.leader(), lab.follower());
     lab.kill(leader);
@@ -227,7 +227,7 @@ fn a_write_that_runs_out_of_time_says_why() {
 }
 
 #[test]
-fn a_write_waits_for_a_leader_and_a_read_is_to_be_asked_again() {
+fn a_write_waits_for_a_leader_and_a_read_must_be_retried() {
     let mut lab = Lab::new(3);
     let at = lab.follower();
     lab.isolate(at);
@@ -239,8 +239,8 @@ fn a_write_waits_for_a_leader_and_a_read_is_to_be_asked_again() {
     lab.cancel(given_up);
     lab.heal();
     lab.finish::<PutResponse>(write).unwrap();
-    // X4: clients try a read again by themselves.
+    // Clients retry reads themselves.
     assert_eq!(lab.finish::<RangeResponse>(read), Err(error::leader_changed()));
-    // Nobody waited for it any more, and it had not left.
+    // The write was cancelled before it was sent.
     assert_eq!(lab.get(at, "b"), None);
 }

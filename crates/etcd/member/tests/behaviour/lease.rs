@@ -1,4 +1,4 @@
-//! Leases in a cluster (L1 to L12).
+//! Leases in a cluster.
 
 use proto::etcdserverpb::{
     LeaseGrantRequest, LeaseGrantResponse, LeaseKeepAliveResponse, LeaseLeasesRequest,
@@ -13,7 +13,7 @@ fn put_with(lab: &mut Lab, key: &str, lease: i64) {
     let _: PutResponse = lab.call(0, method::kv::PUT, &put_leased(key, "v", lease)).unwrap();
 }
 
-/// Renews once, on a stream of its own; the time to live that the answer shows.
+/// Renews once on a new stream and returns the TTL in the response.
 fn renew(lab: &mut Lab, at: usize, lease: i64) -> i64 {
     let call = lab.open(at, method::lease::LEASE_KEEP_ALIVE);
     lab.say(call, &keep_alive(lease));
@@ -25,7 +25,7 @@ fn renew(lab: &mut Lab, at: usize, lease: i64) -> i64 {
 }
 
 #[test]
-fn a_grant_is_refused_or_raised_as_the_lessor_likes() {
+fn a_grant_is_validated_and_raised_to_the_minimum_ttl() {
     let mut lab = Lab::new(1);
     let mut grant = |id, ttl| {
         let request = LeaseGrantRequest { id, ttl };
@@ -39,7 +39,7 @@ fn a_grant_is_refused_or_raised_as_the_lessor_likes() {
 }
 
 #[test]
-fn keys_go_with_their_lease_in_one_revision() {
+fn an_expired_lease_deletes_its_keys_in_one_revision() {
     let mut lab = Lab::new(3);
     lab.grant(0, 7, 5);
     for key in ["a", "b", "c"] {
@@ -83,8 +83,8 @@ fn a_lease_is_kept_alive_through_any_member() {
 }
 
 #[test]
-fn who_renews_a_lease_that_is_over_is_told_when_it_is_revoked() {
-    // L6: at whatever moment after its end, also between that and the look that revokes it.
+fn renewing_an_expired_lease_responds_after_its_revocation() {
+    // Try several times after the expiry, including before the check that revokes the lease.
     for wait_us in (0..10).map(|n| 2 * S + 1 + n * S / 16) {
         let mut lab = Lab::new(3);
         lab.grant(0, 7, 2);
@@ -117,12 +117,13 @@ fn a_renewal_survives_a_change_of_the_leader() {
     lab.grant(0, 7, 10);
     let (leader, at) = (lab.leader(), lab.follower());
     lab.kill(leader);
-    // The leader is not known to be gone yet, or nobody leads: the ask waits for the next.
+    // The leader's failure is not detected yet, or there is no leader: the renewal waits for the
+    // next.
     assert_eq!(renew(&mut lab, at, 7), 10);
 }
 
 #[test]
-fn a_new_leader_gives_every_lease_its_whole_time_again() {
+fn a_new_leader_resets_every_lease_to_its_full_ttl() {
     let mut lab = Lab::new(3);
     lab.grant(0, 7, 6);
     put_with(&mut lab, "a", 7);
@@ -131,7 +132,7 @@ fn a_new_leader_gives_every_lease_its_whole_time_again() {
     lab.kill(old);
     lab.until(10 * S, |lab| lab.leader_if_any().is_some_and(|at| at != old));
     let at = lab.leader();
-    // L5: its whole time and one election time-out more.
+    // The lease gets its full TTL plus one election timeout.
     lab.run(6 * S);
     let ttl = lab.time_to_live(at, 7).ttl;
     assert!((0..=1).contains(&ttl), "{ttl}");
@@ -156,7 +157,7 @@ fn with_checkpoints_a_new_leader_knows_how_much_is_left() {
 }
 
 #[test]
-fn the_time_left_is_the_leaders_word_through_every_member() {
+fn every_member_reports_the_leaders_remaining_ttl() {
     let mut lab = Lab::new(3);
     lab.grant(0, 7, 60);
     put_with(&mut lab, "b", 7);
@@ -202,7 +203,7 @@ fn leases_survive_a_restart_with_their_keys() {
 }
 
 #[test]
-fn a_stream_of_renewals_that_asked_for_a_leader_ends_without_one() {
+fn a_keep_alive_stream_requiring_a_leader_ends_without_one() {
     let mut lab = Lab::new(3);
     lab.grant(0, 7, 60);
     let at = lab.follower();

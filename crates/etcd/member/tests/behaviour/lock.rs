@@ -1,4 +1,4 @@
-//! The service Lock (Y2, Y3, Y6).
+//! The Lock service.
 
 use member::CallId;
 use proto::v3lockpb::{LockRequest, LockResponse, UnlockRequest, UnlockResponse};
@@ -20,7 +20,7 @@ fn is_waiting(lab: &mut Lab, call: CallId) -> bool {
 }
 
 #[test]
-fn the_first_holds_the_lock_at_once_under_its_leases_key() {
+fn the_first_caller_gets_the_lock_with_a_key_named_by_its_lease() {
     let mut lab = Lab::new(1);
     let lease = lab.grant(0, 0x1f, 60);
     let call = lock(&mut lab, 0, lease);
@@ -44,7 +44,7 @@ fn a_session_that_holds_the_lock_holds_it_again() {
 }
 
 #[test]
-fn waiters_get_the_lock_in_the_order_of_their_coming() {
+fn waiters_get_the_lock_in_arrival_order() {
     let mut lab = Lab::new(3);
     for lease in 1..=3 {
         lab.grant(0, lease, 60);
@@ -66,7 +66,7 @@ fn waiters_get_the_lock_in_the_order_of_their_coming() {
     unlock(&mut lab, 0, &second.key).unwrap();
     let third: LockResponse = lab.finish(calls[2]).unwrap();
     assert_eq!(third.key, "job/3");
-    // Its header is that of the last look at its own key.
+    // The header is from the final check of the waiter's own key.
     assert_eq!(third.header.unwrap().revision, 6);
 }
 
@@ -85,7 +85,7 @@ fn the_lock_passes_on_when_its_holders_lease_ends() {
 }
 
 #[test]
-fn a_waiter_whose_own_lease_ended_is_told_when_it_is_its_turn() {
+fn a_waiter_whose_lease_expired_fails_when_its_turn_comes() {
     let mut lab = Lab::new(1);
     lab.grant(0, 1, 60);
     lab.grant(0, 2, 3);
@@ -120,7 +120,7 @@ fn a_waiter_that_goes_away_leaves_no_key() {
 }
 
 #[test]
-fn without_a_lease_the_server_grants_one_of_a_minute_that_nobody_renews() {
+fn without_a_lease_the_server_grants_an_unrenewed_60_s_one() {
     let mut lab = Lab::new(1);
     let call = lock(&mut lab, 0, 0);
     let held: LockResponse = lab.finish(call).unwrap();
@@ -140,12 +140,12 @@ fn errors_come_without_their_codes() {
     assert_eq!(lab.finish::<LockResponse>(call), Err(lost));
     let empty = status(Code::Unknown, "etcdserver: key is not provided");
     assert_eq!(unlock(&mut lab, 0, &bytes("")), Err(empty));
-    // To unlock what nobody holds is a delete of nothing.
+    // Unlocking a lock that is not held deletes nothing.
     assert_eq!(unlock(&mut lab, 0, &bytes("x")).unwrap().header.unwrap().revision, 1);
 }
 
 #[test]
-fn a_negative_lease_stands_in_the_key_as_go_prints_it() {
+fn a_negative_lease_id_is_formatted_as_in_go() {
     let mut lab = Lab::new(1);
     lab.grant(0, -31, 60);
     let call = lock(&mut lab, 0, -31);

@@ -1,4 +1,4 @@
-//! Status, alarms and quota, compaction by itself, handing over, hashes (K1 to K8, X6).
+//! Status, alarms and quota, automatic compaction, leadership transfer and hashes.
 
 use member::AutoCompaction;
 use proto::etcdserverpb::alarm_request::AlarmAction;
@@ -48,7 +48,7 @@ fn compacted(lab: &mut Lab, revision: i64) -> bool {
 }
 
 #[test]
-fn status_tells_of_leader_log_and_version() {
+fn status_reports_leader_log_and_version() {
     for (profile, version) in [(Profile::V3_4, "3.4.23"), (Profile::V3_5, "3.5.1")] {
         let mut lab = Lab::with(3, |config| config.profile = profile);
         lab.put(0, "a", "1");
@@ -68,7 +68,7 @@ fn status_tells_of_leader_log_and_version() {
 }
 
 #[test]
-fn a_full_database_refuses_what_needs_space_until_it_is_disarmed() {
+fn nospace_rejects_writes_until_the_alarm_is_disarmed() {
     let mut lab = Lab::with(3, |config| config.quota_backend_bytes = 64 * 1024);
     let at = lab.follower();
     let full = (0..100).find_map(|n| try_put(&mut lab, at, &format!("k{n}"), 1000).err());
@@ -78,7 +78,7 @@ fn a_full_database_refuses_what_needs_space_until_it_is_disarmed() {
     assert!(alarms(&mut lab).contains(&(id, AlarmType::Nospace)));
     let text = format!("memberID:{id} alarm:NOSPACE ");
     assert!(status(&mut lab, 0).errors.contains(&text));
-    // K2: it holds on every member, and for leases and transactions too.
+    // The alarm applies on every member, and to leases and transactions too.
     for at in 0..3 {
         assert_eq!(try_put(&mut lab, at, "small", 1), Err(error::no_space()));
     }
@@ -86,7 +86,7 @@ fn a_full_database_refuses_what_needs_space_until_it_is_disarmed() {
     let grant = LeaseGrantRequest { id: 0, ttl: 60 };
     let granted: Result<LeaseGrantResponse, _> = lab.call(0, method::lease::LEASE_GRANT, &grant);
     assert_eq!(granted, Err(error::no_space()));
-    // What needs no space goes on.
+    // Requests that need no space still succeed.
     lab.range(0, &get("k0"));
     let mut all = del("k");
     all.range_end = bytes("l");
@@ -112,7 +112,7 @@ fn a_full_database_refuses_what_needs_space_until_it_is_disarmed() {
 }
 
 #[test]
-fn a_transaction_that_frees_only_is_let_through_by_3_4() {
+fn a_delete_only_txn_passes_the_quota_in_3_4() {
     let mut lab = Lab::with(1, |config| {
         (config.quota_backend_bytes, config.profile) = (64 * 1024, Profile::V3_4);
     });
@@ -123,7 +123,7 @@ fn a_transaction_that_frees_only_is_let_through_by_3_4() {
 
 #[test]
 fn a_put_that_finds_no_space_when_it_is_applied_took_effect() {
-    // K1: two puts of one instant are both let in, and the second one is too much.
+    // Puts of the same instant all pass the initial quota check; later ones exceed it when applied.
     let mut lab = Lab::with(1, |config| config.quota_backend_bytes = 64 * 1024);
     let calls: Vec<_> = (0..30)
         .map(|n| lab.begin(0, method::kv::PUT, &put(&format!("k{n}"), &"x".repeat(4000))))
@@ -136,7 +136,7 @@ fn a_put_that_finds_no_space_when_it_is_applied_took_effect() {
 }
 
 #[test]
-fn without_a_quota_there_is_no_end() {
+fn a_negative_quota_disables_the_limit() {
     let mut lab = Lab::with(1, |config| config.quota_backend_bytes = -1);
     for n in 0..50 {
         try_put(&mut lab, 0, &format!("k{n}"), 4000).unwrap();
@@ -145,14 +145,14 @@ fn without_a_quota_there_is_no_end() {
 }
 
 #[test]
-fn a_corrupt_cluster_refuses_what_comes_through_the_log() {
+fn the_corrupt_alarm_rejects_writes_but_not_reads() {
     let mut lab = Lab::new(3);
     lab.put(0, "a", "1");
     let id = lab.seats[0].id;
     let raised = alarm(&mut lab, AlarmAction::Activate, id, AlarmType::Corrupt);
     assert_eq!(raised, [(id, AlarmType::Corrupt)]);
     assert_eq!(try_put(&mut lab, 1, "a", 1), Err(error::corrupt()));
-    // As a real etcd answers: what only reads does not meet the alarm.
+    // As in real etcd, reads are not blocked by the alarm.
     assert_eq!(lab.get(0, "a").as_deref(), Some("1"));
     assert!(lab.txn(0, &then(vec![get_op(get("a"))])).is_ok());
     assert_eq!(lab.txn(0, &then(vec![put_op("a", "2")])), Err(error::corrupt()));
@@ -175,7 +175,7 @@ fn alarms_are_listed_by_kind_and_cleared_one_by_one() {
     assert_eq!(alarms(&mut lab).len(), 2);
     let corrupt = alarm(&mut lab, AlarmAction::Get, 0, AlarmType::Corrupt);
     assert_eq!(corrupt, [(6, AlarmType::Corrupt)]);
-    // K4: member and kind must both be right.
+    // Both the member and the alarm type must match.
     assert_eq!(alarm(&mut lab, AlarmAction::Deactivate, 6, AlarmType::Nospace), []);
     alarm(&mut lab, AlarmAction::Deactivate, 6, AlarmType::Corrupt);
     lab.restart(0);
@@ -198,7 +198,7 @@ fn the_leadership_is_moved_by_the_leader_to_a_voter() {
     to(&mut lab, old, new_id).unwrap();
     assert_eq!(lab.leader(), new);
     lab.put(old, "a", "1");
-    // One that cannot be reached: the server gives up after its time.
+    // With an unreachable target, the server times out.
     lab.isolate(old);
     lab.run(S / 10);
     let late = to(&mut lab, new, old_id).unwrap_err();
@@ -219,7 +219,7 @@ fn a_leader_that_is_stopped_hands_over_first() {
 }
 
 #[test]
-fn by_revision_all_but_the_newest_are_compacted() {
+fn revision_mode_compacts_all_but_the_newest_revisions() {
     let mut lab = Lab::with(3, |config| {
         config.auto_compaction = AutoCompaction::Revision { retention: 5 };
     });
@@ -233,7 +233,7 @@ fn by_revision_all_but_the_newest_are_compacted() {
 }
 
 #[test]
-fn by_time_what_is_older_is_compacted() {
+fn periodic_mode_compacts_revisions_older_than_the_retention() {
     let mut lab = Lab::with(3, |config| {
         config.auto_compaction = AutoCompaction::Periodic { retention_us: 100 * S };
     });
@@ -241,12 +241,12 @@ fn by_time_what_is_older_is_compacted() {
         lab.put(0, "a", "");
         lab.run(5 * S);
     }
-    // What was there 100 s ago still is.
+    // Revisions from the last 100 s are retained.
     assert!(compacted(&mut lab, 5));
     assert!(!compacted(&mut lab, 25));
 }
 
-/// Every member knows how old what is: whoever takes over need not begin to count.
+/// Every member samples revisions, so a new leader need not restart the retention period.
 #[test]
 fn a_new_leader_goes_on_compacting_by_time() {
     let mut lab = Lab::with(3, |config| {

@@ -1,4 +1,4 @@
-//! Members come, go and change (M3 to M11).
+//! Adding, removing, promoting and updating members.
 
 use member::{MemberInfo, Membership, Output};
 use proto::etcdserverpb::{
@@ -41,7 +41,7 @@ fn not_enough_started() -> Status {
 }
 
 #[test]
-fn the_list_shows_who_has_published_and_no_revision() {
+fn the_member_list_has_published_names_and_no_revision() {
     let mut lab = Lab::new(3);
     lab.put(0, "a", "1");
     let response = list(&mut lab, 1);
@@ -55,7 +55,7 @@ fn the_list_shows_who_has_published_and_no_revision() {
 }
 
 #[test]
-fn a_member_is_added_by_the_log() {
+fn a_new_member_catches_up_from_the_log() {
     let mut lab = Lab::new(3);
     lab.put(0, "a", "1");
     let asked = lab.follower();
@@ -65,14 +65,14 @@ fn a_member_is_added_by_the_log() {
     assert_eq!(members.len(), 4);
     assert!(members.iter().any(|m| m.id == lab.seats[new].id && m.name == name(new)));
     assert!(!lab.seats[new].disk.files.keys().any(|path| path.ends_with(".snap")));
-    // It votes: two of the four may be gone, but not three.
+    // The new member votes: after one failure, the quorum of three needs it.
     lab.kill(0);
     lab.settle();
     lab.put(new, "a", "2");
 }
 
 #[test]
-fn a_member_is_added_by_a_snapshot() {
+fn a_new_member_catches_up_from_a_snapshot() {
     let mut lab = Lab::with(3, |config| {
         (config.snapshot_count, config.snapshot_catchup_entries) = (10, 5);
     });
@@ -81,7 +81,7 @@ fn a_member_is_added_by_a_snapshot() {
         lab.put(0, "a", &n.to_string());
     }
     let new = lab.add_member(0, false).unwrap();
-    // Its own snapshots are not to be taken for the one it gets.
+    // Disable its own snapshots so that any `.snap` file must be the one it received.
     lab.seats[new].config.snapshot_count = 100_000;
     lab.start(new);
     lab.settle();
@@ -108,19 +108,17 @@ fn a_cluster_grows_from_one_to_three() {
 }
 
 #[test]
-fn an_addition_is_refused_with_etcds_words() {
+fn an_invalid_addition_fails_with_etcds_errors() {
     let mut lab = Lab::new(3);
     let known = "http://10.0.0.2:2380";
-    // M3
     assert_eq!(add(&mut lab, 0, known, false), Err(error::peer_url_exists()));
-    // M10
     for url in ["10.0.0.9:2380", "http://10.0.0.9", "ftp://10.0.0.9:1", "http://h:1/path", ""] {
         assert_eq!(add(&mut lab, 0, url, false), Err(error::member_bad_urls()), "{url}");
     }
     let none = MemberAddRequest::default();
     let answer: Result<MemberAddResponse, _> = lab.call(0, method::cluster::MEMBER_ADD, &none);
     assert_eq!(answer, Err(error::member_bad_urls()));
-    // One learner, and not a second.
+    // Only one learner is allowed.
     add(&mut lab, 0, "http://10.0.0.9:2380", true).unwrap();
     assert_eq!(add(&mut lab, 0, "http://10.0.0.8:2380", true), Err(error::too_many_learners()));
     assert_eq!(list(&mut lab, 0).members.len(), 4);
@@ -128,9 +126,9 @@ fn an_addition_is_refused_with_etcds_words() {
 }
 
 #[test]
-fn the_same_member_cannot_come_twice() {
+fn the_same_member_cannot_be_added_twice() {
     let mut lab = Lab::with(1, |config| config.strict_reconfig_check = false);
-    // Both in one instant: the id is made of URL and second.
+    // Both in the same second, so the id, derived from URL and time, is the same.
     let request =
         MemberAddRequest { peer_ur_ls: vec!["http://10.0.0.9:2380".into()], is_learner: true };
     let first = lab.begin(0, method::cluster::MEMBER_ADD, &request);
@@ -141,25 +139,25 @@ fn the_same_member_cannot_come_twice() {
 }
 
 #[test]
-fn an_addition_needs_everybody_to_be_there_and_started() {
+fn an_addition_needs_all_voters_connected_and_started() {
     let mut lab = Lab::new(3);
     let (asked, dead) = (lab.leader(), lab.follower());
     lab.kill(dead);
     lab.run(6 * S);
     let url = "http://10.0.0.9:2380";
     assert_eq!(add(&mut lab, asked, url, false), Err(error::unhealthy()));
-    // M9: what is wrong besides is not looked at.
+    // The health check comes first, so the duplicate URL is not reported.
     assert_eq!(add(&mut lab, asked, "http://10.0.0.1:2380", true), Err(error::unhealthy()));
     lab.start(dead);
     lab.settle();
-    // Connected, but not for five seconds on end.
+    // Connected, but not for five consecutive seconds.
     lab.restart(dead);
     lab.run(2 * S);
     assert_eq!(add(&mut lab, asked, url, false), Err(error::unhealthy()));
     lab.run(6 * S);
     add(&mut lab, asked, url, false).unwrap();
-    // M4: of five, three have to be started before the next one comes; but the new one is not
-    // connected either, which would be looked at later.
+    // Three of five members have started, which is enough, but the connectivity check then fails
+    // because the new member is not connected.
     let at = lab.leader();
     assert_eq!(add(&mut lab, at, "http://10.0.0.8:2380", false), Err(error::unhealthy()));
 }
@@ -173,7 +171,7 @@ fn two_members_of_which_one_has_not_started_take_no_third() {
 }
 
 #[test]
-fn without_the_strict_check_nothing_is_counted() {
+fn without_the_strict_check_an_unhealthy_cluster_can_grow() {
     let mut lab = Lab::with(3, |config| config.strict_reconfig_check = false);
     let dead = lab.follower();
     lab.kill(dead);
@@ -224,7 +222,7 @@ fn a_member_that_was_away_while_it_was_removed_learns_of_it() {
 }
 
 #[test]
-fn a_removal_must_leave_a_quorum_of_the_living() {
+fn a_removal_must_leave_a_quorum_of_active_members() {
     let mut lab = Lab::new(3);
     let dead = lab.follower();
     let asked = lab.leader();
@@ -235,7 +233,7 @@ fn a_removal_must_leave_a_quorum_of_the_living() {
     let (alive, dead) = (id(&lab, alive), id(&lab, dead));
     assert_eq!(remove(&mut lab, asked, alive), Err(error::unhealthy()));
     assert_eq!(remove(&mut lab, asked, 12345), Err(error::member_not_found()));
-    // Who is dead may go.
+    // A dead member may be removed.
     assert_eq!(remove(&mut lab, asked, dead).unwrap().members.len(), 2);
     let mut single = Lab::new(1);
     let own = single.seats[0].id;
@@ -243,12 +241,12 @@ fn a_removal_must_leave_a_quorum_of_the_living() {
 }
 
 #[test]
-fn a_learner_follows_serves_little_and_becomes_a_voter() {
+fn a_learner_replicates_rejects_most_calls_and_is_promoted() {
     let mut lab = Lab::new(3);
     lab.put(0, "a", "1");
     let new = lab.join(0, true);
     assert_eq!(lab.status(new).role, frame::Role::Learner);
-    // M7
+    // A learner serves only Status and serializable reads.
     let refused = status(Code::Unavailable, "etcdserver: rpc not supported for learner");
     let answer: Result<PutResponse, _> = lab.call(new, method::kv::PUT, &put("a", "2"));
     assert_eq!(answer, Err(refused.clone()));
@@ -261,7 +259,7 @@ fn a_learner_follows_serves_little_and_becomes_a_voter() {
     let shown: StatusResponse =
         lab.call(new, method::maintenance::STATUS, &StatusRequest {}).unwrap();
     assert!(shown.is_learner);
-    // Asked of a follower: the leader answers.
+    // A follower forwards the request to the leader.
     let asked = (0..3).find(|at| *at != lab.leader()).unwrap();
     let id = lab.seats[new].id;
     let members = promote(&mut lab, asked, id).unwrap().members;
@@ -286,12 +284,12 @@ fn a_learner_that_lags_or_has_not_started_is_not_promoted() {
         lab.put(at, "a", &n.to_string());
     }
     assert_eq!(promote(&mut lab, at, id), Err(error::learner_not_ready()));
-    // A learner may go whatever its state.
+    // A learner may be removed in any state.
     remove(&mut lab, at, id).unwrap();
 }
 
 #[test]
-fn a_member_is_told_new_urls() {
+fn peer_urls_can_be_updated() {
     let mut lab = Lab::new(3);
     let id = lab.seats[1].id;
     let members = update(&mut lab, id, &["http://10.0.0.7:2380"]).unwrap().members;
@@ -307,9 +305,9 @@ fn a_member_is_told_new_urls() {
 }
 
 #[test]
-fn a_change_that_meets_another_is_lost() {
-    // M9: raft makes the second an empty entry; without strict checks both get that far. Nobody
-    // answers it: membership changes have no time-out of the server's.
+fn a_concurrent_membership_change_is_dropped() {
+    // Without strict checks both changes reach raft, which turns the second into an empty entry. It
+    // gets no response, because membership changes have no server-side timeout.
     let mut lab = Lab::with(3, |config| config.strict_reconfig_check = false);
     let at = lab.leader();
     let request = |host: u8| MemberAddRequest {
@@ -325,7 +323,7 @@ fn a_change_that_meets_another_is_lost() {
 }
 
 #[test]
-fn a_member_comes_back_from_its_snapshot_and_what_followed() {
+fn a_member_recovers_from_its_snapshot_and_later_entries() {
     let mut lab = Lab::with(3, |config| {
         (config.snapshot_count, config.snapshot_catchup_entries) = (10, 5);
     });
@@ -348,7 +346,7 @@ fn a_member_comes_back_from_its_snapshot_and_what_followed() {
 }
 
 #[test]
-fn a_single_survivor_makes_a_new_cluster_of_the_old_data() {
+fn force_new_cluster_keeps_the_data_of_a_single_survivor() {
     for snapshot_count in [100_000, 10] {
         let mut lab = Lab::with(3, |config| config.snapshot_count = snapshot_count);
         for n in 0..20 {
@@ -357,7 +355,7 @@ fn a_single_survivor_makes_a_new_cluster_of_the_old_data() {
         for at in 0..3 {
             lab.kill(at);
         }
-        // The others' entries after this one's last are nobody's any more.
+        // The new cluster's log diverges from the old members' logs.
         lab.forget_digests();
         lab.seats[1].config.force_new_cluster = true;
         lab.start(1);
@@ -374,7 +372,7 @@ fn a_single_survivor_makes_a_new_cluster_of_the_old_data() {
 }
 
 #[test]
-fn in_3_4_the_list_is_this_members_own() {
+fn in_3_4_the_member_list_is_served_locally() {
     for (profile, answers) in [(Profile::V3_4, true), (Profile::V3_5, false)] {
         let mut lab = Lab::with(3, |config| config.profile = profile);
         let at = lab.follower();
@@ -386,7 +384,7 @@ fn in_3_4_the_list_is_this_members_own() {
     }
 }
 
-/// `member_id.jsonl` (M1).
+/// Member ids against `member_id.jsonl`.
 #[test]
 fn ids_are_those_of_the_table() {
     let file = "etcd-membership/member_id.jsonl";
@@ -403,9 +401,9 @@ fn ids_are_those_of_the_table() {
     tables::settle(file, cases.len(), &wrong);
 }
 
-/// `strict_reconfig.jsonl` (M4): the started quorum alone.
+/// `strict_reconfig.jsonl`, which covers only the started-quorum checks.
 #[test]
-fn reconfigurations_are_judged_as_in_the_table() {
+fn strict_reconfig_checks_match_the_table() {
     let file = "etcd-membership/strict_reconfig.jsonl";
     let Some(cases) = tables::cases(file) else { return };
     let mut wrong = Vec::new();

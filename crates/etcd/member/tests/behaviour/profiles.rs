@@ -1,5 +1,4 @@
-//! What members of 3.3 and 3.6 do otherwise than those that were recorded. Each test names the rule or
-//! the section of etcd-semantics that it follows.
+//! How 3.3 and 3.6 differ from the recorded releases, 3.4 and 3.5.
 
 use member::{MemberConfig, Profile};
 use proto::etcdserverpb::{
@@ -19,9 +18,8 @@ fn status(lab: &mut Lab) -> StatusResponse {
     lab.call(0, method::maintenance::STATUS, &StatusRequest::default()).unwrap()
 }
 
-/// K5 and section 18, row of `endpoint status`.
 #[test]
-fn status_tells_what_the_release_knows() {
+fn status_has_the_fields_of_its_release() {
     let mut old = lab(1, Profile::V3_3);
     let told = status(&mut old);
     assert_eq!(told.version, "3.3.27");
@@ -40,7 +38,7 @@ fn status_tells_what_the_release_knows() {
     }
 }
 
-/// Section 18, row of learners: the field is one that 3.3 does not know, the method one that it has not.
+/// 3.3 ignores the `is_learner` field and has no MemberPromote method.
 #[test]
 fn learners_are_voters_in_3_3() {
     for (profile, learner) in [(Profile::V3_3, false), (Profile::V3_4, true)] {
@@ -59,9 +57,9 @@ fn learners_are_voters_in_3_3() {
     }
 }
 
-/// H2: the revision of the hash came with 3.6.
+/// HashKV reports `hash_revision` since 3.6.
 #[test]
-fn hashes_tell_their_revision_in_3_6() {
+fn hashes_report_their_revision_in_3_6() {
     for (profile, told) in [(Profile::V3_3, 0), (Profile::V3_5, 0), (Profile::V3_6, 2)] {
         let mut lab = lab(1, profile);
         lab.put(0, "a", "1");
@@ -71,7 +69,6 @@ fn hashes_tell_their_revision_in_3_6() {
     }
 }
 
-/// Q5.
 #[test]
 fn an_unknown_order_is_refused_in_3_6() {
     for (profile, refuses) in
@@ -86,7 +83,7 @@ fn an_unknown_order_is_refused_in_3_6() {
     }
 }
 
-/// A10 of the late patches: an empty range is no permission.
+/// Late patches reject a permission on an empty range.
 #[test]
 fn a_permission_on_an_empty_range_is_refused_in_3_6() {
     for (profile, refuses) in
@@ -105,9 +102,8 @@ fn a_permission_on_an_empty_range_is_refused_in_3_6() {
     }
 }
 
-/// Section 18, row `auth status`.
 #[test]
-fn the_state_of_auth_can_be_asked_for_from_3_5_on() {
+fn auth_status_exists_since_3_5() {
     for profile in Profile::ALL {
         let mut lab = lab(1, profile);
         let answer: Result<AuthStatusResponse, _> =
@@ -116,7 +112,7 @@ fn the_state_of_auth_can_be_asked_for_from_3_5_on() {
     }
 }
 
-/// Sections 11 (X3) and 18, rows of the snapshots and of the v2 server.
+/// The defaults of `--snapshot-count` and `--enable-v2`.
 #[test]
 fn flags_have_the_defaults_of_their_release() {
     let counts = Profile::ALL
@@ -126,7 +122,7 @@ fn flags_have_the_defaults_of_their_release() {
     assert_eq!(v2, [true, false, false, false, false]);
 }
 
-/// C2: the tombstone exactly at the compacted revision.
+/// A tombstone exactly at the compacted revision.
 #[test]
 fn a_tombstone_at_the_compacted_revision_stays_in_3_6() {
     let kept = |profile: Profile| {
@@ -153,7 +149,7 @@ fn a_tombstone_at_the_compacted_revision_stays_in_3_6() {
     assert_eq!(Profile::ALL.map(kept), [0, 0, 0, 1, 1]);
 }
 
-/// K6: what a kubelet asks of 3.6, and nobody of those before.
+/// `/livez` and `/readyz` exist only since 3.6.
 #[test]
 fn a_kubelet_can_probe_3_6() {
     let mut lab = lab(3, Profile::V3_6);

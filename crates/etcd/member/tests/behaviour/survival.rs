@@ -1,5 +1,5 @@
-//! Crashes, cuts and changes of the membership at random, with snapshots taken often: what was
-//! acknowledged is there in the end, and all members are the same after every entry.
+//! Random crashes, partitions and membership changes, with frequent snapshots. Acknowledged writes
+//! must survive, and all members must have the same state after every entry.
 
 use std::collections::BTreeMap;
 
@@ -73,7 +73,7 @@ fn perform(lab: &mut Lab, known: &mut Known, n: usize, act: &Act) {
             lab.run(S);
             let (acknowledged, maybe) = known.entry(key).or_default();
             match lab.answer::<PutResponse>(call) {
-                // Of an earlier one that is still under way nobody knows when it comes.
+                // An earlier write that is still in flight may be applied at any time.
                 Some(Ok(_)) if maybe.is_empty() => *acknowledged = Some(value),
                 _ => maybe.push(value),
             }
@@ -133,7 +133,7 @@ proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn what_was_acknowledged_survives(
+    fn acknowledged_writes_survive(
         acts in vec(act(), 1..60),
         old in any::<bool>(),
         seed in 0..1000u64,
@@ -148,7 +148,7 @@ proptest! {
             perform(&mut lab, &mut known, n, act);
         }
         lab.heal();
-        // What nobody knows of has come by now, or never will.
+        // By now, writes with an unknown outcome have either been applied or never will be.
         for at in 0..lab.seats.len() {
             if !lab.seats[at].running && !is_removed(&lab, at) {
                 lab.start(at);

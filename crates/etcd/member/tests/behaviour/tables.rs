@@ -1,4 +1,4 @@
-//! Tables of etcd's integration tests that ask a server: ranges, puts and transactions.
+//! Tables from etcd's server integration tests: ranges, puts and transactions.
 
 use proto::etcdserverpb::request_op::Request;
 use proto::etcdserverpb::{
@@ -84,7 +84,7 @@ fn txn(value: &Value) -> TxnRequest {
     }
 }
 
-/// Whether it went as the case wants.
+/// Whether the result matches the case's expected error, or success.
 fn fits<T>(result: &Result<T, Status>, case: &Value) -> bool {
     match (result, case["want_error"].as_str()) {
         (Ok(_), None) => true,
@@ -124,7 +124,7 @@ fn ranges_answer_as_in_the_table() {
 }
 
 #[test]
-fn puts_that_ignore_something_go_as_in_the_table() {
+fn ignore_value_and_ignore_lease_match_the_table() {
     let file = "etcd-server/put_ignore.jsonl";
     let Some(cases) = tables::cases(file) else { return };
     let (mut ran, mut wrong) = (0, Vec::new());
@@ -158,7 +158,7 @@ fn puts_that_ignore_something_go_as_in_the_table() {
 }
 
 #[test]
-fn transactions_are_let_in_as_in_the_tables() {
+fn transaction_validation_matches_the_tables() {
     let file = "etcd-server/txn_duplicate_keys.jsonl";
     let Some(cases) = tables::cases(file) else { return };
     let mut lab = Lab::new(1);

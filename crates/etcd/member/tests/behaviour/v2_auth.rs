@@ -1,4 +1,4 @@
-//! `/v2/auth` and who may do what: answers recorded from etcd 3.4.23 (V12).
+//! `/v2/auth` and v2 permissions, against responses recorded from etcd 3.4.23.
 
 use crate::support::Lab;
 use crate::support::http::{all_as_recorded, recorded, with_v2};
@@ -132,7 +132,7 @@ fn users_and_roles_are_made_and_changed() {
 }
 
 #[test]
-fn with_auth_on_everybody_has_the_rights_of_their_roles() {
+fn with_auth_enabled_users_have_their_roles_permissions() {
     let mut lab = Lab::with(3, with_v2);
     for words in [
         "-XPUT /v2/auth/users/root -d {\"user\":\"root\",\"password\":\"p\"}",
@@ -159,7 +159,7 @@ fn with_auth_on_everybody_has_the_rights_of_their_roles() {
                 403,
                 "{\"message\":\"auth: Cannot delete root user while auth is enabled.\"}",
             ),
-            // The guest may do everything until somebody takes it away.
+            // The guest role has full access until it is revoked.
             ("-XPUT /v2/keys/one?noValueOnSuccess=true -d value=1", 201, "{\"action\":\"set\"}\n"),
             (
                 "-u root:p -XPUT /v2/auth/roles/guest -d {\"role\":\"guest\",\"revoke\":{\"kv\":{\"read\":[\"/*\"],\"write\":[\"/*\"]}}}",
@@ -196,9 +196,9 @@ fn with_auth_on_everybody_has_the_rights_of_their_roles() {
     assert!(lab.curl("/v2/keys/one").starts_with("200\n"));
 }
 
-/// etcd 3.4 takes the records of users from wherever a name leads to.
+/// etcd 3.4 reads a user record from any path that the name resolves to.
 #[test]
-fn nobody_becomes_root_by_a_record_of_his_own() {
+fn a_forged_user_record_does_not_grant_root() {
     let mut lab = Lab::with(1, recorded);
     let hash = auth::hash_password("x", 4, [7; 16]).replace('/', "%2F").replace('$', "%24");
     let record = format!("{{\"user\":\"root\",\"password\":\"{hash}\",\"roles\":[\"root\"]}}");
@@ -213,10 +213,10 @@ fn nobody_becomes_root_by_a_record_of_his_own() {
     all_as_recorded(&mut lab, &[(words, 401, "{\"message\":\"Insufficient credentials\"}")]);
 }
 
-/// Recorded: who is turned away does not learn the cluster's id, everybody else does; and the records
-/// lie in the tree, where they take indices.
+/// Recorded: only rejected requests lack the cluster id header, and auth records are in the v2
+/// store, where they consume indices.
 #[test]
-fn heads_and_indices_are_etcd_s() {
+fn headers_and_indices_match_etcd() {
     let mut lab = Lab::with(1, recorded);
     let json = "Content-Type: application/json\n";
     let id = "X-Etcd-Cluster-Id: 1b54e08a7a3c9540\n";

@@ -1,5 +1,4 @@
-//! `/v2/keys`: answers recorded from etcd 3.4.23 (V1 to V8, V10, V11, V13), and what the log makes of
-//! them on several members.
+//! `/v2/keys`: responses recorded from etcd 3.4.23, and replication across members.
 
 use member::MemberConfig;
 use proto::Profile;
@@ -8,7 +7,7 @@ use crate::support::http::{all_as_recorded, recorded, with_v2};
 use crate::support::{Lab, S};
 
 #[test]
-fn what_cannot_be_read_is_refused_before_the_store_sees_it() {
+fn malformed_requests_are_rejected_before_the_store() {
     let mut lab = Lab::with(1, recorded);
     let nan = "The given index in POST form is not a number";
     let refused = |code: u32, message: &str, cause: &str| {
@@ -129,7 +128,7 @@ fn writes_are_dispatched_by_their_conditions() {
                 200,
                 "{\"action\":\"compareAndDelete\",\"node\":{\"key\":\"/a\",\"modifiedIndex\":8,\"createdIndex\":4},\"prevNode\":{\"key\":\"/a\",\"value\":\"2\",\"modifiedIndex\":5,\"createdIndex\":4}}\n",
             ),
-            // A DELETE's body is no form, nor is one of another type.
+            // The body is not parsed as a form for DELETE or for another content type.
             (
                 "-XPUT /v2/keys/ct -H content-type:text/plain -d value=3",
                 201,
@@ -145,7 +144,7 @@ fn writes_are_dispatched_by_their_conditions() {
                 201,
                 "{\"action\":\"set\",\"node\":{\"key\":\"/a+b/c\",\"value\":\"a b\\u003c\",\"modifiedIndex\":11,\"createdIndex\":11}}\n",
             ),
-            // The users of v2 are out of reach, and so is the cluster.
+            // The v2 auth records and the cluster's records are not reachable as keys.
             (
                 "/v2/keys/2",
                 404,
@@ -160,7 +159,7 @@ fn writes_are_dispatched_by_their_conditions() {
     );
 }
 
-/// 3.5.1 answers so. 3.4.23 does what was asked.
+/// 3.5.1 fails like this; 3.4.23 updates the TTL.
 #[test]
 fn a_directory_s_time_to_live_cannot_be_changed_in_3_5() {
     let update = "-XPUT /v2/keys/d?dir=true&prevExist=true -d ttl=50";
@@ -235,9 +234,9 @@ fn without_its_flag_there_is_no_api_v2() {
     }
 }
 
-/// V7: keys end by the leader's word, on all members at the same index, and not before their time.
+/// Keys expire by the leader's SYNC entry: at the same index on all members, and never early.
 #[test]
-fn keys_end_when_the_leader_says_so() {
+fn keys_expire_by_the_leaders_sync() {
     let mut lab = Lab::with(3, with_v2);
     let follower = lab.follower();
     let set = lab.curl_at(follower, "-XPUT /v2/keys/t -d value=3 -d ttl=2");
@@ -255,7 +254,7 @@ fn keys_end_when_the_leader_says_so() {
         }
     }
     assert!(lab.status(0).applied > applied);
-    // Nothing expires any more: nobody tells the time.
+    // No key has a TTL any more, so no SYNC is proposed.
     let applied = lab.status(0).applied;
     lab.run(5 * S);
     assert_eq!(lab.status(0).applied, applied);
@@ -263,9 +262,9 @@ fn keys_end_when_the_leader_says_so() {
     assert!(stats.contains("\"expireCount\":2"), "{stats}");
 }
 
-/// V7, recorded: 0 seconds are over at once, and so many that Go's arithmetic overflows are for ever.
+/// Recorded: a TTL of 0 expires at once, and one that overflows Go's arithmetic never expires.
 #[test]
-fn odd_times_to_live_are_go_s() {
+fn extreme_ttls_behave_as_in_go() {
     let mut lab = Lab::with(1, recorded);
     let zero = lab.curl_body("-XPUT /v2/keys/t -d value=3 -d ttl=0");
     assert!(zero.contains("\"expiration\":\"2023-11-14T22:13:"), "{zero}");
@@ -289,7 +288,7 @@ fn odd_times_to_live_are_go_s() {
     assert!(lab.curl("/v2/keys/t").starts_with("404\n"));
 }
 
-/// V13: a plain read is local, a quorum's is not; a write without a leader times out.
+/// A plain read is local, a quorum read is not; a write without a leader times out.
 #[test]
 fn without_a_leader_only_local_reads_are_answered() {
     let mut lab = Lab::with(3, with_v2);
@@ -309,7 +308,7 @@ fn without_a_leader_only_local_reads_are_answered() {
     assert!(lab.curl_at(follower, "-XPUT /v2/keys/a -d value=3").starts_with("200\n"));
 }
 
-/// The tree comes back from the log, from a snapshot of its own, and from one of the leader's.
+/// The v2 store recovers from the log, from a local snapshot and from the leader's snapshot.
 #[test]
 fn the_tree_survives_restarts_and_snapshots() {
     let few = |config: &mut MemberConfig| {
@@ -340,7 +339,7 @@ fn the_tree_survives_restarts_and_snapshots() {
         let members = lab.curl_at(at, "/v2/members");
         assert_eq!(members.matches("\"name\":\"m").count(), 3, "{members}");
     }
-    // The history is in the snapshot too (V9).
+    // The snapshot includes the event history.
     let past = lab.curl_at(behind, "/v2/keys/dir?wait=true&recursive=true&waitIndex=10");
     assert!(past.starts_with("200\n") && past.contains("\"modifiedIndex\":10"), "{past}");
 }

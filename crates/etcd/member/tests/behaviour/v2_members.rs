@@ -18,7 +18,7 @@ fn ids(lab: &mut Lab) -> Vec<u64> {
 }
 
 #[test]
-fn what_cannot_be_a_change_is_refused() {
+fn invalid_membership_changes_are_rejected() {
     let mut lab = Lab::with(1, recorded);
     let message = |text: &str| format!("{{\"message\":\"{text}\"}}");
     for (method, json, text) in [
@@ -75,9 +75,9 @@ fn what_cannot_be_a_change_is_refused() {
     );
 }
 
-/// The same entries as by v3's API, and the same members afterwards.
+/// Produces the same log entries and membership as the v3 API.
 #[test]
-fn members_come_change_and_go() {
+fn members_are_added_updated_and_removed() {
     let mut lab = Lab::with(3, with_v2);
     let before = ids(&mut lab);
     let added = lab
@@ -129,7 +129,7 @@ fn a_change_without_a_quorum_of_started_members_is_an_internal_error() {
 }
 
 #[test]
-fn followers_and_leaders_tell_their_statistics() {
+fn followers_and_leaders_report_their_statistics() {
     let mut lab = Lab::with(3, with_v2);
     let (leader, follower) = (lab.leader(), lab.follower());
     lab.curl("-XPUT /v2/keys/a -d value=1");
@@ -188,7 +188,7 @@ fn health_looks_at_alarms_leader_and_log() {
             assert_eq!(lab.curl_at(follower, "/health"), ill("ALARM NOSPACE"));
             assert_eq!(lab.curl_at(follower, "/health?exclude=NOSPACE"), healthy);
             lab.isolate(follower);
-            // The leader that it knows is gone, which it does not know yet.
+            // The follower has not yet noticed that it has lost its leader.
             let asked = lab.now;
             let silent = lab.curl_at(follower, "/health?exclude=NOSPACE");
             assert!(silent.starts_with("503\n"), "{silent}");
@@ -201,7 +201,7 @@ fn health_looks_at_alarms_leader_and_log() {
 }
 
 #[test]
-fn a_new_cluster_that_lacks_a_member_is_of_the_first_version() {
+fn a_new_cluster_missing_a_member_has_the_minimum_version() {
     let mut lab = Lab::asleep(3, |config| config.profile = Profile::V3_5);
     lab.start(0);
     lab.start(1);

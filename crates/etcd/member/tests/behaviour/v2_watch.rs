@@ -1,4 +1,4 @@
-//! Watches by `/v2/keys?wait=true` (V9).
+//! v2 watches with `/v2/keys?wait=true`.
 
 use bytes::Bytes;
 use proto::http::{METHOD, Request, Response};
@@ -29,7 +29,7 @@ fn a_call_waits_for_one_event() {
 }
 
 #[test]
-fn who_goes_away_waits_no_more() {
+fn a_disconnected_watcher_is_removed() {
     let mut lab = Lab::with(1, recorded);
     let call = lab.begin_curl(0, "/v2/keys/a?wait=true&stream=true");
     lab.run(S);
@@ -54,7 +54,7 @@ fn the_history_is_looked_at_first() {
     let found = lab.curl("/v2/keys/?wait=true&recursive=true&waitIndex=9");
     assert!(found.contains("\"value\":\"5\",\"modifiedIndex\":9"), "{found}");
     assert!(found.contains("X-Etcd-Index: 1008\n"), "{found}");
-    // Recorded: a refresh is in the history and is passed over (V8).
+    // Recorded: a refresh is in the history but is skipped.
     lab.curl("-XPUT /v2/keys/a -d refresh=true -d ttl=100");
     let call = lab.begin_curl(0, "/v2/keys/a?wait=true&waitIndex=1009");
     assert_eq!(lab.curl_answer(call), None);
@@ -66,9 +66,10 @@ fn the_history_is_looked_at_first() {
     );
 }
 
-/// A stream gets its head, then a piece for each event; that of a deletion twice, as recorded.
+/// A stream gets the response head, then one chunk per event; a deletion is sent twice, as
+/// recorded.
 #[test]
-fn a_stream_hears_of_every_event() {
+fn a_stream_receives_every_event() {
     let mut lab = Lab::with(1, recorded);
     let call = lab.open(0, METHOD);
     lab.say(call, &request("/v2/keys/s?wait=true&stream=true"));
@@ -91,7 +92,7 @@ fn a_stream_hears_of_every_event() {
     assert!(lab.curl("/v2/stats/store").ends_with("\"watchers\":0}"));
 }
 
-/// A stream of the method ends where the answer does.
+/// The stream ends when the response is complete.
 #[test]
 fn other_requests_may_come_by_stream_too() {
     let mut lab = Lab::with(1, recorded);
@@ -112,7 +113,7 @@ fn other_requests_may_come_by_stream_too() {
     assert!(lab.answer::<Request>(call).is_some());
 }
 
-/// Every member tells its own watchers, and a snapshot of the leader's leaves them waiting.
+/// Watchers are local to each member and keep waiting after it installs the leader's snapshot.
 #[test]
 fn watchers_stay_through_a_snapshot() {
     let mut lab = Lab::with(3, |config| {

@@ -1,4 +1,4 @@
-//! The cluster's version and downgrades (etcd-semantics, section 17).
+//! The cluster version and downgrades.
 
 use proto::etcdserverpb::downgrade_request::DowngradeAction;
 use proto::etcdserverpb::{DowngradeRequest, DowngradeResponse};
@@ -18,7 +18,7 @@ fn lab() -> Lab {
 }
 
 #[test]
-fn the_cluster_is_of_the_first_version_until_all_members_have_told_theirs() {
+fn the_cluster_has_the_minimum_version_until_all_members_report() {
     let mut lab = Lab::asleep(3, |config| config.profile = Profile::V3_5);
     lab.start(0);
     lab.start(1);
@@ -46,7 +46,7 @@ fn a_downgrade_goes_one_minor_version_down_and_one_at_a_time() {
     assert_eq!(downgrade(&mut lab, DowngradeAction::Enable, "3.4.0"), Ok("3.5.0".into()));
     let again = downgrade(&mut lab, DowngradeAction::Enable, "3.4.0");
     assert_eq!(again, Err(error::downgrade_in_process()));
-    // It survives a restart, and nobody runs the target.
+    // The downgrade survives a restart, and no member runs the target version.
     lab.restart(0);
     lab.run(12 * S);
     assert_eq!(downgrade(&mut lab, DowngradeAction::Cancel, ""), Ok("3.5.0".into()));

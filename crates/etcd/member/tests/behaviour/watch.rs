@@ -1,4 +1,4 @@
-//! Watch streams (W1 to W18).
+//! Watch streams.
 
 use member::CallId;
 use proto::etcdserverpb::watch_create_request::FilterType;
@@ -23,7 +23,7 @@ fn from(key: &str, start_revision: i64) -> WatchCreateRequest {
     WatchCreateRequest { key: bytes(key), start_revision, ..WatchCreateRequest::default() }
 }
 
-/// Key, value and revision of what was heard; a delete has `-` for a value.
+/// Key, value and revision of each event; a delete has `-` for a value.
 fn events(responses: &[WatchResponse]) -> Vec<String> {
     let all = responses.iter().flat_map(|response| &response.events);
     all.map(|event| {
@@ -42,7 +42,7 @@ fn hear(lab: &mut Lab, call: CallId) -> Vec<String> {
 }
 
 #[test]
-fn a_watch_is_created_first_and_hears_everything_after() {
+fn a_watch_confirms_creation_then_sends_all_later_events() {
     let mut lab = Lab::new(3);
     let at = lab.follower();
     let call = open(&mut lab, at, from("a", 0));
@@ -59,7 +59,7 @@ fn a_watch_is_created_first_and_hears_everything_after() {
 }
 
 #[test]
-fn the_past_comes_before_the_present() {
+fn historical_events_precede_live_ones() {
     let mut lab = Lab::new(1);
     for value in ["1", "2", "3"] {
         lab.put(0, "a", value);
@@ -74,7 +74,7 @@ fn the_past_comes_before_the_present() {
 }
 
 #[test]
-fn a_range_a_filter_and_the_pair_before_are_as_asked() {
+fn a_watch_honours_range_filter_and_prev_kv() {
     let mut lab = Lab::new(1);
     let call = open(
         &mut lab,
@@ -106,7 +106,7 @@ fn a_watch_is_cancelled_by_its_client() {
     lab.say(call, &cancel(7));
     let heard: Vec<WatchResponse> = lab.heard(call);
     let said: Vec<_> = heard.iter().map(|r| (r.watch_id, r.created, r.canceled)).collect();
-    // W15: there is no answer about a watch that is not there.
+    // Cancelling an unknown watch gets no response.
     assert_eq!(said, [(0, true, false), (1, true, false), (0, false, true)]);
     lab.put(0, "a", "1");
     lab.put(0, "b", "1");
@@ -118,7 +118,7 @@ fn a_watch_is_cancelled_by_its_client() {
 }
 
 #[test]
-fn what_cannot_be_watched_is_created_and_cancelled_at_once() {
+fn an_invalid_watch_is_created_and_cancelled_at_once() {
     let mut lab = Lab::new(1);
     let call = open(&mut lab, 0, WatchCreateRequest { range_end: bytes("a"), ..from("b", 0) });
     lab.say(call, &watch(WatchCreateRequest { watch_id: 5, ..from("a", 0) }));
@@ -137,7 +137,7 @@ fn what_cannot_be_watched_is_created_and_cancelled_at_once() {
 }
 
 #[test]
-fn a_watch_of_what_was_compacted_is_told_so() {
+fn a_watch_from_a_compacted_revision_reports_the_compaction() {
     let mut lab = Lab::new(1);
     for value in ["1", "2", "3"] {
         lab.put(0, "a", value);
@@ -151,7 +151,7 @@ fn a_watch_of_what_was_compacted_is_told_so() {
 }
 
 #[test]
-fn progress_is_told_when_it_is_asked_for() {
+fn progress_is_reported_on_request() {
     let mut lab = Lab::new(1);
     let call = open(&mut lab, 0, from("a", 0));
     lab.put(0, "b", "1");
@@ -163,7 +163,7 @@ fn progress_is_told_when_it_is_asked_for() {
 }
 
 #[test]
-fn idle_watches_hear_of_the_progress_from_time_to_time() {
+fn idle_watches_get_periodic_progress_notifications() {
     let mut lab = Lab::with(1, |config| config.watch_progress_interval_us = 10 * S);
     let call = open(&mut lab, 0, WatchCreateRequest { progress_notify: true, ..from("a", 0) });
     lab.run(25 * S);
@@ -174,7 +174,7 @@ fn idle_watches_hear_of_the_progress_from_time_to_time() {
 }
 
 #[test]
-fn a_stream_that_asked_for_a_leader_ends_without_one_and_others_go_quiet() {
+fn without_a_leader_only_streams_that_require_one_end() {
     let mut lab = Lab::new(3);
     let at = lab.follower();
     let strict = lab.open_as(&needs_leader(), at, method::watch::WATCH);
@@ -185,7 +185,7 @@ fn a_stream_that_asked_for_a_leader_ends_without_one_and_others_go_quiet() {
     let result = lab.finish::<WatchResponse>(strict);
     assert_eq!(result, Err(error::no_leader()));
     assert_eq!(lab.answer::<WatchResponse>(patient), None);
-    // A new one is refused at once, a plain one is taken.
+    // A new stream that requires a leader is refused at once; a plain one stays open.
     let late = lab.open_as(&needs_leader(), at, method::watch::WATCH);
     assert_eq!(lab.finish::<WatchResponse>(late), Err(error::no_leader()));
     let leader = lab.leader();

@@ -1,7 +1,7 @@
-//! Simple and joint changes of a configuration, and what is refused.
+//! Simple and joint configuration changes, including rejected ones.
 //!
-//! Compared is all of it: voters of both halves, learners, learners to be, auto-leave, state,
-//! match and next of every member, and the text of every refusal.
+//! Everything is compared: the voters of both halves, learners, next learners, auto-leave, the
+//! state, match and next index of every member, and the text of every error.
 
 use std::fmt::Write;
 
@@ -66,7 +66,7 @@ pub(crate) fn state_name(state: ProgressState) -> &'static str {
 /// The members of one file, from the empty configuration on.
 pub(crate) struct Members {
     tracker: ProgressTracker,
-    /// Each case stands for one more entry of the log, also a refused one.
+    /// Each case counts as one log entry, even a rejected one.
     last_index: u64,
 }
 

@@ -1,8 +1,8 @@
-//! The text form of raft's tables: a directive, perhaps some input, `----`, and what is expected.
+//! Parses the datadriven format: a directive, optional input, `----`, and the expected output.
 //!
 //! A case ends at the first blank line after its expectation. Lines that start with `#` between
-//! cases are comments. An expectation that has blank lines itself stands between two pairs of
-//! `----` lines; no table of raft needs that today.
+//! cases are comments. An expectation that contains blank lines is enclosed in two pairs of `----`
+//! lines; none of raft's tables needs that.
 
 /// One argument: `key`, `key=value` or `key=(value, value)`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -34,7 +34,7 @@ impl Case {
         self.values(key).and_then(|values| values.first()).map(String::as_str)
     }
 
-    /// The directive as it stands in the table, in one spelling.
+    /// The directive in a normalised form.
     pub(crate) fn title(&self) -> String {
         let mut title = self.command.clone();
         for arg in &self.args {
@@ -86,7 +86,7 @@ pub(crate) fn parse(text: &str) -> Result<Vec<Case>, String> {
     Ok(cases)
 }
 
-/// Words between blanks; blanks inside parentheses separate nothing.
+/// Splits at spaces, except inside parentheses.
 fn split(line: &str) -> Result<Vec<String>, String> {
     let (mut words, mut word, mut inside) = (Vec::new(), String::new(), false);
     for c in line.chars() {
@@ -145,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn two_pairs_of_rules_frame_an_expectation_with_blank_lines() {
+    fn double_separators_enclose_an_expectation_with_blank_lines() {
         let cases =
             parse("a\n----\n----\none\n\ntwo\n----\n----\n\nb\n----\nok\n").expect("a table");
         assert_eq!(cases[0].expected, ["one", "", "two"]);
@@ -153,16 +153,16 @@ mod tests {
     }
 
     proptest! {
-        // There is no lib.rs above a test file to keep a failure beside.
+        // proptest finds no lib.rs above a test file, so it has nowhere to persist failures.
         #![proptest_config(ProptestConfig { failure_persistence: None, ..Default::default() })]
 
         #[test]
-        fn no_text_is_too_odd_to_be_read_or_refused(text in "[-a-z#()=, \n]{0,200}") {
+        fn parsing_arbitrary_text_never_panics(text in "[-a-z#()=, \n]{0,200}") {
             let _ = parse(&text);
         }
 
         #[test]
-        fn what_is_written_down_is_read_back(
+        fn a_formatted_case_round_trips(
             words in prop::collection::vec(("[a-z]{1,6}", prop::collection::vec("[0-9_]{1,3}", 0..4)), 0..5),
             expected in prop::collection::vec("[a-z>]{1,20}", 0..4),
         ) {

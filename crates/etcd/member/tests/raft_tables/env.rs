@@ -1,9 +1,9 @@
-//! Nodes in one room: raft-rs driven by the directives of an interaction table.
+//! The interaction environment: raft-rs nodes driven by the directives of a table.
 //!
-//! Each node is configured and driven as the member drives it (`advance_append_async`,
-//! `on_persist_ready`, messages in order of their destination), with a disk that takes no time.
-//! The clock is the tables': an election after 3 ticks, a heartbeat every tick, and check-quorum
-//! and pre-vote only where a table asks for them.
+//! Each node is configured and driven as in the member (`advance_append_async`, `on_persist_ready`,
+//! messages sorted by destination), with a disk that takes no time. Timing follows the tables: an
+//! election after 3 ticks, a heartbeat every tick, and check-quorum and pre-vote only where a table
+//! asks for them.
 
 use std::collections::BTreeMap;
 
@@ -27,13 +27,13 @@ const ELECTION_TICKS: usize = 3;
 
 #[derive(Default)]
 pub(crate) struct Env {
-    /// Not what the tables expect: a leader that applies its own removal becomes a follower.
+    /// Unlike in the tables, a leader that applies its own removal becomes a follower.
     pub(crate) removed_leaders_step_down: bool,
     pub(crate) nodes: BTreeMap<u64, RawNode<Store>>,
     pub(crate) network: Vec<Message>,
 }
 
-/// What one directive did.
+/// The result of one directive.
 #[derive(Default)]
 pub(crate) struct Answer {
     pub(crate) events: Vec<Event>,
@@ -201,7 +201,7 @@ impl Env {
         text
     }
 
-    /// One Ready, from the call to its last consequence.
+    /// Processes one Ready completely.
     fn process_ready(&mut self, id: u64, events: &mut Vec<Event>) {
         let steps_down = self.removed_leaders_step_down;
         let node = self.node(id);
@@ -265,7 +265,7 @@ impl Env {
         }
     }
 
-    /// Delivers or drops what is under way to one node. True if there was anything.
+    /// Delivers or drops the messages in flight to one node. Returns whether there were any.
     fn receive(
         &mut self,
         id: u64,
@@ -293,7 +293,8 @@ impl Env {
         any
     }
 
-    /// Readies of all, then messages to all, until nobody has anything to do.
+    /// Alternates between processing all Readies and delivering all messages until the nodes are
+    /// idle.
     fn stabilize(&mut self, only: &[u64], events: &mut Vec<Event>) {
         let all: Vec<u64> = self.nodes.keys().copied().collect();
         let nodes = if only.is_empty() { &all[..] } else { only };

@@ -1,11 +1,11 @@
-//! What an interaction table says a directive did: its text taken apart.
+//! Parses the expected output of a directive in an interaction table.
 //!
-//! Taken are Readies, messages received and dropped, refusals, the lines about states, and from
-//! Go's log lines the role and term that a node came to and the configuration that it switched to.
+//! Extracts Readies, received and dropped messages, errors and state lines. From Go's log lines it
+//! takes each node's new role and term and the configuration that it switched to.
 
 use std::collections::BTreeMap;
 
-/// Something that happened in the room.
+/// An event in the interaction environment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Event {
     Ready(ReadyDump),
@@ -66,7 +66,7 @@ pub(crate) fn destination(message: &str) -> u64 {
     to.and_then(|to| to.parse().ok()).expect("a message")
 }
 
-/// Messages that Go breaks over lines in one line each.
+/// Joins each message that Go prints over several lines into one line.
 fn joined(lines: &[String]) -> Vec<String> {
     let mut lines = lines.iter().map(|line| line.trim()).peekable();
     let mut joined = Vec::new();
@@ -86,7 +86,7 @@ fn joined(lines: &[String]) -> Vec<String> {
     joined
 }
 
-/// Reads an expectation; `node` is whom a Ready without a heading belongs to.
+/// Parses an expectation; a Ready without a heading belongs to `node`.
 pub(crate) fn parse(lines: &[String], node: u64) -> Expected {
     let mut expected = Expected::default();
     let (mut node, mut section) = (node, Section::None);
@@ -157,7 +157,7 @@ fn ready_line(expected: &mut Expected, section: &mut Section, line: &str) -> boo
     true
 }
 
-/// What one of Go's log lines says about a state, if anything.
+/// Records the state change in one of Go's log lines, if there is one.
 fn log_line(expected: &mut Expected, line: &str) {
     if let Some(started) = line.strip_prefix("newRaft ") {
         let (id, state) = started.split_once(' ').expect("a node and its state");

@@ -1,16 +1,17 @@
-//! Whole interactions: elections, replication, snapshots, configuration changes, directive by
-//! directive.
+//! Compares whole interactions directive by directive: elections, replication, snapshots and
+//! configuration changes.
 //!
-//! A directive is compared at two levels. Exact: the same Readies with the same content, the same
+//! A directive can match at two levels. Exact: the same Readies with the same content, and the same
 //! messages received and dropped, in the same order. Same content: every pair of nodes exchanged
-//! the same messages in the same order, every node appended and committed the same entries,
-//! restored the same snapshots and stored the same last hard state, but in other Readies. A node that appends or commits some directives
-//! early is listed there, and held until the table catches up. Lines about states,
-//! refusals, roles, terms and configurations are compared at both levels.
+//! the same messages in the same order, and every node appended and committed the same entries,
+//! restored the same snapshots and stored the same last hard state, but in different Readies.
+//! Entries that a node appends or commits some directives early are listed, and held until the
+//! table catches up. State lines, errors, roles, terms and configurations are compared at both
+//! levels.
 //!
-//! Where a table is silent (`log-level none`) there is only the refusal to compare: such a
-//! directive is counted as set-up. At the end of a file, what was last said about role, term,
-//! configuration and hard state of each node must hold, whatever happened in between.
+//! Where a table is silent (`log-level none`), only errors can be compared, and the directive
+//! counts as set-up. At the end of a file, each node must have the last role, term, configuration
+//! and hard state that the table reported.
 
 use std::collections::BTreeMap;
 
@@ -28,14 +29,14 @@ pub(crate) struct Levels {
     pub(crate) set_up: usize,
 }
 
-/// What is left of both sides' sequences after their common beginning.
+/// The remainder of both sides' sequences after their common prefix.
 #[derive(Default)]
 struct Streams {
     expected: BTreeMap<String, Vec<String>>,
     actual: BTreeMap<String, Vec<String>>,
 }
 
-/// What the table has said about the nodes, and not taken back by a silent directive.
+/// The node states that the table last reported, unless a silent directive invalidated them.
 #[derive(Default)]
 struct Said {
     roles: BTreeMap<u64, String>,
@@ -50,7 +51,7 @@ pub(crate) struct Interaction {
     silent: bool,
     streams: Streams,
     said: Said,
-    /// The last hard state of each node: what its storage has.
+    /// The last hard state in each node's storage.
     hard: BTreeMap<u64, String>,
     pub(crate) levels: Levels,
 }
@@ -119,7 +120,7 @@ impl Interaction {
         }
     }
 
-    /// Nodes that do not start where the table's do.
+    /// Describes a node whose initial state differs from the table's.
     fn started(&self, expected: &Expected) -> Option<String> {
         expected.started.iter().find_map(|(id, state)| {
             let log = &self.env.nodes[id].raft.raft_log;
@@ -135,7 +136,7 @@ impl Interaction {
         })
     }
 
-    /// What was last said about the nodes and does not hold.
+    /// The last reported node states that do not match the actual ones.
     pub(crate) fn wrong_states(&self) -> Vec<String> {
         let mut wrong = Vec::new();
         let mut check = |what: &str, id: u64, said: &String, actual: &str| {
@@ -161,7 +162,7 @@ impl Interaction {
 
 /// The lines about states must be the same, one by one.
 fn lines(case: &Case, expected: &[String], actual: &[String]) -> Option<String> {
-    // What a silent part of a table compacted to is not told.
+    // A silent part of a table does not print the compaction index.
     if expected == actual || (case.command == "compact" && expected.is_empty()) {
         return None;
     }
@@ -169,7 +170,7 @@ fn lines(case: &Case, expected: &[String], actual: &[String]) -> Option<String> 
 }
 
 impl Streams {
-    /// Adds one directive's events, drops what both sides have, and tells what they have not.
+    /// Adds one directive's events, drops the common prefix, and returns the differences.
     fn take(&mut self, expected: &[Event], actual: &[Event]) -> Vec<String> {
         let mut names: Vec<String> = spread(&mut self.expected, expected);
         names.extend(spread(&mut self.actual, actual));
@@ -185,8 +186,8 @@ impl Streams {
             for (side, rest) in [("too few", &expected), ("too many", &actual)] {
                 wrong.extend(rest.iter().map(|item| format!("  {name}, {side}: {item}")));
             }
-            // A node may be early with its own log; a message too many is one for good, and two
-            // different continuations never meet again.
+            // A node may be early with its own log, but an extra message is always an error, and
+            // diverging sequences never rejoin.
             let may_be_early = !name.contains("->");
             match (expected.is_empty(), actual.is_empty()) {
                 (false, true) if may_be_early => drop(self.expected.insert(name, expected)),
@@ -198,7 +199,7 @@ impl Streams {
     }
 }
 
-/// Sorts events into sequences whose order means something, and names those that grew.
+/// Distributes events into ordered sequences and returns the names of those that grew.
 fn spread(streams: &mut BTreeMap<String, Vec<String>>, events: &[Event]) -> Vec<String> {
     let mut grown = Vec::new();
     let mut add = |name: String, item: &String| {

@@ -1,6 +1,6 @@
-//! Every case in which raft-rs is not etcd's raft, with the reason.
+//! Every case in which raft-rs differs from etcd's raft, with the reason.
 //!
-//! A case that differs and is not here fails the test, and so does a case that is here and agrees.
+//! The test fails for an unlisted case that differs, and for a listed case that agrees.
 
 /// One case, named by its file and the line of its directive; line 0 is the end of the file.
 pub(crate) struct Known {

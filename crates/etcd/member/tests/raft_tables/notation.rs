@@ -1,7 +1,7 @@
 //! etcd's notation for messages, entries, snapshots and states, one line each.
 //!
-//! What raft-rs adds to the wire is not written: the commit index in votes and answers, the
-//! priority. What Go breaks over several lines (entries, snapshots) stands in one line here.
+//! Fields that only raft-rs sends are omitted: the commit index in votes and responses, and the
+//! priority. Entries and snapshots, which Go prints over several lines, take one line here.
 
 use protobuf::Message as _;
 use raft::eraftpb::{
@@ -130,8 +130,8 @@ pub(crate) fn role_state(role: StateRole) -> &'static str {
     }
 }
 
-/// A leader's view of the members, sorted. raft-rs does not call a leader active in its own eyes
-/// before its first quorum check; etcd does, so nothing is said about that.
+/// A leader's view of the members, sorted. Unlike etcd, raft-rs does not mark the leader itself as
+/// active before its first quorum check, so that flag is not printed for the leader.
 pub(crate) fn progress(status: &Status<'_>) -> Vec<String> {
     let Some(tracker) = status.progress else { return Vec::new() };
     let mut members: Vec<_> = tracker.iter().collect();

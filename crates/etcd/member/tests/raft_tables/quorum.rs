@@ -1,10 +1,10 @@
-//! Votes and commit indexes of majorities and of pairs of majorities.
+//! Vote results and commit indexes of majority and joint quorums.
 //!
-//! Compared is the verdict, the last line of each case; the picture above it is drawn by the other
-//! side's harness. raft-rs does not let a caller build a pair of majorities or hand in commit
-//! indexes, so each configuration is reached the way a cluster reaches it: single changes up to
-//! the outgoing half, then one joint change. A pair must give the same verdict with its halves
-//! exchanged, and a majority the same when it is paired with itself.
+//! Only the result, the last line of each case, is compared; the chart above it comes from the
+//! upstream harness. raft-rs does not let a caller build a joint configuration or pass in commit
+//! indexes, so each configuration is reached as in a cluster: single changes up to the outgoing
+//! half, then one joint change. A joint quorum must give the same result with its halves swapped,
+//! and a majority the same when joined with itself.
 
 use raft::eraftpb::{ConfChangeSingle, ConfChangeType};
 use raft::{Changer, MajorityConfig, ProgressTracker};

@@ -1,4 +1,4 @@
-//! Finding the tables, and judging their cases against the list of known differences.
+//! Loads the tables and checks their cases against the list of known differences.
 
 use super::datadriven::{self, Case};
 use super::known::Known;
@@ -6,7 +6,7 @@ use super::known::Known;
 const ROOT: &str =
     concat!(env!("CARGO_MANIFEST_DIR"), "/../../../../shared/external/raft-datadriven/");
 
-/// The tables of one folder, by name; `None` after one line that says they are absent.
+/// The tables of one directory, by name. Prints a notice and returns `None` if they are absent.
 pub(crate) fn tables(folder: &str) -> Option<Vec<(String, Vec<Case>)>> {
     let Ok(folder_entries) = std::fs::read_dir(format!("{ROOT}{folder}")) else {
         println!("skipped: ../shared/external/raft-datadriven/{folder} is not there");
@@ -26,10 +26,10 @@ pub(crate) fn tables(folder: &str) -> Option<Vec<(String, Vec<Case>)>> {
     Some(names.into_iter().map(read).collect())
 }
 
-/// What became of one case.
+/// The outcome of one case.
 pub(crate) enum Outcome {
     Agrees,
-    /// It was run and something else came out: the text says what.
+    /// The result differs; the text describes how.
     Differs(String),
     /// raft-rs has no way to run it.
     CannotExpress,
@@ -37,7 +37,7 @@ pub(crate) enum Outcome {
     NotReached,
 }
 
-/// The outcomes of one file, judged one by one.
+/// Checks the outcomes of one file.
 pub(crate) struct Judge<'a> {
     file: &'a str,
     known: Vec<&'a Known>,
@@ -86,7 +86,7 @@ impl<'a> Judge<'a> {
         }
     }
 
-    /// What holds at the end of the file, given what does not.
+    /// Checks the final node states, given the list of mismatches.
     pub(crate) fn end(&mut self, wrong: &[String]) -> &'static str {
         let at = self.known.iter().position(|known| known.line == 0);
         let known = at.map(|at| self.known.remove(at));
@@ -103,7 +103,7 @@ impl<'a> Judge<'a> {
         "differ"
     }
 
-    /// Prints the counts of the file and hands back what is wrong with it.
+    /// Prints the file's counts and returns its failures.
     pub(crate) fn close(mut self, more: &str) -> Vec<String> {
         let not_reached = match self.not_reached {
             0 => String::new(),
@@ -126,7 +126,7 @@ impl<'a> Judge<'a> {
     }
 }
 
-/// Fails with everything that is wrong, not only with the first of it.
+/// Fails with all mismatches, not only the first.
 pub(crate) fn settle(wrong: Vec<String>) {
     assert!(wrong.is_empty(), "{} cases are wrong:\n{}", wrong.len(), wrong.join("\n"));
 }

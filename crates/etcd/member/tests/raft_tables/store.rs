@@ -1,7 +1,6 @@
-//! The storage below a node of an interaction: a log that can be compacted, and snapshots.
+//! The storage of a node in an interaction: a compactable log and snapshots.
 //!
-//! The member's own writes all of that to its disk and makes snapshots of its state; the tables know
-//! neither.
+//! The member's storage writes to disk and snapshots its state machine; the tables have neither.
 
 use raft::eraftpb::{ConfState, Entry, HardState, Snapshot};
 use raft::{Error, GetEntriesContext, RaftState, Storage, StorageError};
@@ -12,7 +11,7 @@ pub(crate) struct Store {
     conf_state: ConfState,
     base: (u64, u64),
     entries: Vec<Entry>,
-    /// What a follower would be sent: always as new as the applied state.
+    /// The snapshot for followers, always as new as the applied state.
     snapshot: Snapshot,
 }
 

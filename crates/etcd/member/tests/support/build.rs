@@ -1,4 +1,4 @@
-//! Requests in few words, and the calls that tests make most.
+//! Short constructors for requests, and the calls that tests make most.
 
 use bytes::Bytes;
 use proto::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
@@ -50,7 +50,7 @@ pub(crate) fn del_op(key: &str) -> RequestOp {
     RequestOp { request: Some(Request::RequestDeleteRange(del(key))) }
 }
 
-/// Whether a key has never been there.
+/// A comparison that is true if the key does not exist.
 pub(crate) fn is_new(key: &str) -> Compare {
     Compare {
         result: CompareResult::Equal as i32,
@@ -91,7 +91,7 @@ pub(crate) fn needs_leader() -> Metadata {
 }
 
 impl Lab {
-    /// Puts, and gives the revision.
+    /// Puts a key and returns the revision.
     pub(crate) fn put(&mut self, at: usize, key: &str, value: &str) -> i64 {
         let response: PutResponse =
             self.call(at, method::kv::PUT, &put(key, value)).expect("a put");
@@ -102,7 +102,7 @@ impl Lab {
         self.call(at, method::kv::RANGE, range).expect("a range")
     }
 
-    /// The value of a key as of now.
+    /// The value of a key, read linearizably.
     pub(crate) fn get(&mut self, at: usize, key: &str) -> Option<String> {
         let kv = self.range(at, &get(key)).kvs.into_iter().next()?;
         Some(String::from_utf8_lossy(&kv.value).into_owned())

@@ -1,4 +1,4 @@
-//! A disk that keeps what was synced.
+//! A test disk that keeps only completed operations.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -8,14 +8,14 @@ use member::{DiskFile, DiskOp};
 #[derive(Default)]
 pub(crate) struct Disk {
     pub(crate) files: BTreeMap<String, Vec<u8>>,
-    /// How often a file kept a part of itself.
+    /// The number of writes that preserved part of a file.
     pub(crate) kept: u32,
-    /// What was issued and is not done, oldest first.
+    /// Issued operations that are not complete, oldest first.
     waiting: VecDeque<(u64, Vec<DiskOp>)>,
 }
 
 impl Disk {
-    /// Operations that nobody waits for are done with those before them.
+    /// An operation without a notification (`op` 0) completes together with the one before it.
     pub(crate) fn issue(&mut self, op: u64, ops: Vec<DiskOp>) {
         let last = self.waiting.back().map_or(0, |(last, _)| *last);
         self.waiting.push_back((op.max(last), ops));
@@ -60,7 +60,7 @@ impl Disk {
         }
     }
 
-    /// The process died: what was not done never happens.
+    /// The process died: pending operations are lost.
     pub(crate) fn crash(&mut self) {
         self.waiting.clear();
     }

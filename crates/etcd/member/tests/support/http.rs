@@ -1,11 +1,11 @@
-//! Calls by HTTP, written as curl's words, and answers as curl -i shows them.
+//! HTTP requests written as curl arguments, and responses as `curl -i` prints them.
 
 use member::{CallId, MemberConfig, PeerConfig, Profile};
 use proto::http::{Header, METHOD, Request, Response};
 
 use super::{Lab, S};
 
-/// One member as the recordings had it, with API v2.
+/// The configuration of the recorded member, with API v2.
 pub(crate) fn recorded(config: &mut MemberConfig) {
     let peer_urls = vec!["http://127.0.0.1:2380".into()];
     config.initial_cluster = vec![PeerConfig { name: "m1".into(), peer_urls }];
@@ -19,8 +19,8 @@ pub(crate) fn with_v2(config: &mut MemberConfig) {
     config.enable_v2 = true;
 }
 
-/// `-XPUT /v2/keys/a -d value=1`: words without quotes, so that bodies and headers hold no space but
-/// for `_`, which stands for one in a header.
+/// Parses curl arguments such as `-XPUT /v2/keys/a -d value=1`. There is no quoting, so bodies
+/// cannot contain spaces; in a header, `_` means a space.
 pub(crate) fn request(words: &str) -> Request {
     let mut request = Request { method: "GET".into(), ..Request::default() };
     let mut data: Vec<&str> = Vec::new();
@@ -64,7 +64,8 @@ fn base64(bytes: &[u8]) -> String {
     out
 }
 
-/// Status, headers but for those that every answer has, and body. Places in raft's log are masked.
+/// Formats the status, the headers other than the common ones, and the body. Raft's index and term
+/// are masked.
 pub(crate) fn shown(response: &Response) -> String {
     let mut out = format!("{}\n", response.status);
     let mut common = 0;
@@ -82,7 +83,7 @@ pub(crate) fn shown(response: &Response) -> String {
 }
 
 impl Lab {
-    /// Asks the first member, and waits for the answer.
+    /// Sends a request to the first member and waits for the response.
     pub(crate) fn curl(&mut self, words: &str) -> String {
         self.curl_at(0, words)
     }
@@ -92,12 +93,12 @@ impl Lab {
         shown(&response)
     }
 
-    /// Asks, and does not wait.
+    /// Sends a request without waiting.
     pub(crate) fn begin_curl(&mut self, at: usize, words: &str) -> CallId {
         self.begin(at, METHOD, &request(words))
     }
 
-    /// What has come of it, if anything has after a moment.
+    /// The response, if it arrives within half a second.
     pub(crate) fn curl_answer(&mut self, call: CallId) -> Option<String> {
         self.run(S / 2);
         self.answer::<Response>(call).map(|answer| shown(&answer.expect("an answer")))
@@ -110,7 +111,7 @@ impl Lab {
     }
 }
 
-/// Asks in order; each answer must have this status and this body.
+/// Sends the requests in order and checks each response's status and body.
 pub(crate) fn all_as_recorded(lab: &mut Lab, table: &[(&str, u32, &str)]) {
     for (words, status, body) in table {
         let response: Response = lab.call(0, METHOD, &request(words)).expect("an answer");

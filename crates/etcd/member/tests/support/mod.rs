@@ -1,9 +1,9 @@
-//! A small cluster for tests of one member's contract: `Member::turn` in virtual time, over a
-//! network and disks that are as simple as can be.
+//! A small test cluster that drives `Member::turn` in virtual time, with a minimal network and
+//! disks.
 //!
-//! Messages take 5 ms, a sync takes 2 ms, each clock ticks every 100 ms. Nothing is drawn: the same
-//! test is the same run. Members tell a digest of their state after every entry, and two that
-//! differ at the same index end the test.
+//! Messages take 5 ms, a sync takes 2 ms, and each clock ticks every 100 ms. Nothing is random, so
+//! every run of a test is identical. Members trace a digest of their state after every entry, and a
+//! mismatch at the same index fails the test.
 
 pub(crate) mod build;
 pub(crate) mod disk;
@@ -27,16 +27,16 @@ const SYNC_US: Micros = 2_000;
 /// A second of virtual time.
 pub(crate) const S: Micros = 1_000_000;
 
-/// One member's place: its process, its disk, what it was started with.
+/// One member: its process, disk and configuration.
 pub(crate) struct Seat {
     pub(crate) id: u64,
     pub(crate) config: MemberConfig,
     pub(crate) disk: Disk,
     pub(crate) member: Member,
     pub(crate) running: bool,
-    /// How its last process ended, if it did by itself.
+    /// How its last process exited, unless it was killed.
     pub(crate) ended: Option<Output>,
-    /// Processes so far: what was sent to an earlier one is lost.
+    /// The process generation; inputs sent to an earlier one are dropped.
     life: u64,
 }
 
@@ -56,11 +56,11 @@ pub(crate) struct Lab {
     calls: BTreeMap<CallId, usize>,
     answers: BTreeMap<CallId, Result<Bytes, Status>>,
     messages: BTreeMap<CallId, VecDeque<Bytes>>,
-    /// Links that carry nothing, (from, to).
+    /// Partitioned links, as (from, to).
     cuts: BTreeSet<(usize, usize)>,
     digests: BTreeMap<u64, u64>,
     compares: bool,
-    /// What a hostile client calls its streams.
+    /// Maps the fuzzer's stream numbers to call ids.
     streams: BTreeMap<CallId, CallId>,
     /// A member may end with a fatal error without ending the test.
     pub(crate) fatal_is_fine: bool,
@@ -75,7 +75,7 @@ pub(crate) fn name(at: usize) -> String {
 }
 
 impl Lab {
-    /// So many members with a leader, each started and published.
+    /// A cluster of this size with a leader and every member started and published.
     pub(crate) fn new(members: usize) -> Lab {
         Lab::with(members, |_| {})
     }
@@ -131,7 +131,7 @@ impl Lab {
         self.next_event += 1;
     }
 
-    /// What `input` does to a member, now.
+    /// Delivers an input to a member now.
     pub(crate) fn input(&mut self, seat: usize, input: Input) {
         self.push(self.now, seat, input);
     }
@@ -143,11 +143,11 @@ impl Lab {
         let input =
             Input::Start { config: Box::new(seat.config.clone()), disk: seat.disk.contents() };
         self.push(self.now, at, input);
-        // Clocks are a little apart, so that no two members do everything at once.
+        // Offset the clocks so that members do not act in lockstep.
         self.push(self.now + TICK_US + at as Micros * 7_000, at, Input::Tick);
     }
 
-    /// SIGKILL: what no completed sync covers is gone.
+    /// SIGKILL: unsynced writes are lost.
     pub(crate) fn kill(&mut self, at: usize) {
         self.seats[at].disk.crash();
         self.seats[at].member = Member::new();
@@ -176,12 +176,12 @@ impl Lab {
         self.until(5 * S, |lab| !lab.seats[at].running);
     }
 
-    /// Nothing passes between the two.
+    /// Partitions two members from each other.
     pub(crate) fn cut(&mut self, one: usize, other: usize) {
         self.cuts.extend([(one, other), (other, one)]);
     }
 
-    /// Nothing passes between this one and the others.
+    /// Partitions this member from all others.
     pub(crate) fn isolate(&mut self, at: usize) {
         (0..self.seats.len()).filter(|other| *other != at).for_each(|other| self.cut(at, other));
     }
@@ -190,7 +190,7 @@ impl Lab {
         self.cuts.clear();
     }
 
-    /// Everything that is due next.
+    /// Runs all events of the next instant.
     fn step(&mut self) {
         let Some(((time, _), _)) = self.queue.first_key_value() else { return };
         self.now = *time;
@@ -252,7 +252,7 @@ impl Lab {
                 let fatal = matches!(end, Output::Fatal { .. });
                 assert!(self.fatal_is_fine || !fatal, "{}: {end:?}", self.seats[at].config.name);
                 if !fatal {
-                    // A good end leaves nothing undone.
+                    // A graceful exit completes all pending writes.
                     self.seats[at].disk.complete(u64::MAX);
                 }
                 self.seats[at].ended = Some(end);
@@ -261,7 +261,7 @@ impl Lab {
         }
     }
 
-    /// Lets so much time pass.
+    /// Advances virtual time by `time_us`.
     pub(crate) fn run(&mut self, time_us: Micros) {
         let end = self.now + time_us;
         while self.queue.first_key_value().is_some_and(|((time, _), _)| *time <= end) {
@@ -270,7 +270,7 @@ impl Lab {
         self.now = end;
     }
 
-    /// Lets time pass until something is so; it has to be within `limit_us`.
+    /// Runs until the condition holds, which must happen within `limit_us`.
     pub(crate) fn until(&mut self, limit_us: Micros, is_so: impl Fn(&Lab) -> bool) {
         let end = self.now + limit_us;
         while !is_so(self) {
@@ -279,7 +279,7 @@ impl Lab {
         }
     }
 
-    /// Until all that run follow one leader, have applied all that it has, and are quiet.
+    /// Runs until all running members follow one leader, have applied its whole log, and are idle.
     pub(crate) fn settle(&mut self) {
         self.until(30 * S, |lab| {
             let running = || lab.seats.iter().filter(|seat| seat.running);
@@ -300,7 +300,7 @@ impl Lab {
         self.seats[at].member.status()
     }
 
-    /// The log goes another way from here on.
+    /// Forgets the digests, for tests that rewrite the log.
     pub(crate) fn forget_digests(&mut self) {
         self.digests.clear();
     }
@@ -310,14 +310,14 @@ impl Lab {
         self.compares = false;
     }
 
-    /// A new number for the stream that a hostile client calls so.
+    /// Assigns a new call id to this fuzzer stream number.
     pub(crate) fn restart_stream(&mut self, call: &mut CallId) {
         let real = self.fresh_call(0);
         self.streams.insert(*call, real);
         *call = real;
     }
 
-    /// The number that it has now.
+    /// Replaces a fuzzer stream number with its current call id.
     pub(crate) fn present_stream(&mut self, call: &mut CallId) {
         *call = self.streams.get(call).copied().unwrap_or(*call);
     }
@@ -344,7 +344,7 @@ impl Lab {
 
 /// Clients.
 impl Lab {
-    /// Asks a member; the answer is waited for.
+    /// Calls a member and waits for the response.
     pub(crate) fn call<R: prost::Message + Default>(
         &mut self,
         at: usize,
@@ -366,7 +366,7 @@ impl Lab {
         self.finish(call)
     }
 
-    /// Asks, and does not wait.
+    /// Starts a call without waiting.
     pub(crate) fn begin(
         &mut self,
         at: usize,
@@ -443,22 +443,22 @@ impl Lab {
         self.input(at, Input::CloseSend { call });
     }
 
-    /// What a stream has said since the last time, after a moment for what is on its way.
+    /// Waits briefly, then returns the stream's messages since the last call.
     pub(crate) fn heard<M: prost::Message + Default>(&mut self, call: CallId) -> Vec<M> {
         let said = self.heard_bytes(call).into_iter();
         said.map(|bytes| M::decode(bytes).expect("the message's type")).collect()
     }
 
-    /// The same as it came.
+    /// The same, undecoded.
     pub(crate) fn heard_bytes(&mut self, call: CallId) -> Vec<Bytes> {
         self.run(S / 2);
         self.messages.remove(&call).unwrap_or_default().into()
     }
 }
 
-/// Members that come later.
+/// Members added at run time.
 impl Lab {
-    /// `member add`: asks a member, and gives a seat to the new one, which is not started yet.
+    /// Calls `member add` and creates a seat for the new member, without starting it.
     pub(crate) fn add_member(&mut self, asked: usize, is_learner: bool) -> Result<usize, Status> {
         let new = self.seats.len();
         let request = MemberAddRequest { peer_ur_ls: vec![peer_url(new)], is_learner };
@@ -467,7 +467,7 @@ impl Lab {
         Ok(new)
     }
 
-    /// A seat for a member that was let in.
+    /// Creates a seat for an added member.
     fn seat(&mut self, added: MemberAddResponse) {
         let new = self.seats.len();
         let members = added.members.iter().map(|member| MemberInfo {
@@ -488,7 +488,7 @@ impl Lab {
         self.seats.push(Seat::new(id, config));
     }
 
-    /// Asks for a learner, and starts it if it is let in within a moment.
+    /// Tries to add a learner, and starts it if that succeeds within a second.
     pub(crate) fn try_join(&mut self, asked: usize) {
         let new = self.seats.len();
         let request = MemberAddRequest { peer_ur_ls: vec![peer_url(new)], is_learner: true };
@@ -500,7 +500,7 @@ impl Lab {
         }
     }
 
-    /// The same with its process.
+    /// Adds a member, starts it and waits for the cluster to settle.
     pub(crate) fn join(&mut self, asked: usize, is_learner: bool) -> usize {
         let new = self.add_member(asked, is_learner).expect("the new member is let in");
         self.start(new);

@@ -1,4 +1,4 @@
-//! The API server as kubeadm asks it: with a kubeconfig, and with patience.
+//! kubeadm's API client, with retries and dry-run support.
 
 use std::pin::pin;
 use std::rc::Rc;
@@ -17,11 +17,11 @@ use crate::kubeconfig;
 
 /// Between two attempts.
 const PAUSE_US: u64 = 500_000;
-/// How long a request may fail before it has failed.
+/// How long a failing request is retried.
 const PATIENCE_US: u64 = 60_000_000;
 const LOADING: &str = "failed to load admin kubeconfig";
 
-/// What becomes of a request.
+/// Whether requests are sent or only printed.
 enum Way {
     Asks(Api),
     Tells(DryRun),
@@ -35,20 +35,20 @@ pub(crate) struct Client {
 }
 
 impl Client {
-    /// Who a kubeconfig makes of its reader.
+    /// A client from a kubeconfig file.
     pub(crate) fn of_file(context: &Context, path: &str) -> Outcome<Client> {
         let kubeconfig = kubeconfig::read(context, path).while_doing(LOADING)?;
         let server = kubeconfig["clusters"][0]["cluster"]["server"].as_str().unwrap_or_default();
         Client::at(context, path, server)
     }
 
-    /// The same at another server.
+    /// Like `of_file`, overriding the server.
     pub(crate) fn at(context: &Context, path: &str, server: &str) -> Outcome<Client> {
         let config = Config::read(&context.process, path, server).while_doing(LOADING)?;
         Ok(Client::new(context, server, &config))
     }
 
-    /// Nobody in particular, who takes the server for what it says it is.
+    /// An anonymous client that does not verify the server's certificate.
     pub(crate) fn of_url(context: &Context, url: &str) -> Outcome<Client> {
         if !url.starts_with("https://") {
             return Ok(Client::new(context, url, &Config::plain(url)));
@@ -64,9 +64,9 @@ impl Client {
         )
     }
 
-    /// Who a kubeconfig makes of its reader that is in no file yet.
+    /// A client from an in-memory kubeconfig.
     pub(crate) fn of_document(context: &Context, document: &Value) -> Outcome<Client> {
-        // Only a file can be read.
+        // `Config::read` only reads files.
         let path = format!("/tmp/kubeadm{}.conf", context.process.kernel.random_u64());
         context.write(&path, yaml::write(document), 0o600)?;
         let config = Config::read(&context.process, &path, "");
@@ -81,13 +81,13 @@ impl Client {
         Client { way, kernel, server: server.into() }
     }
 
-    /// One that has no cluster, and tells what it would ask.
+    /// A dry-run client without a cluster.
     pub(crate) fn alone(context: &Context) -> Client {
         let way = Way::Tells(DryRun::new(context, None));
         Client { way, kernel: context.process.kernel.clone(), server: String::new() }
     }
 
-    /// It reads, and tells what else it would do.
+    /// Turns this into a dry-run client, which performs reads and only prints writes.
     pub(crate) fn telling(self, context: &Context) -> Client {
         let way = match self.way {
             Way::Asks(api) => Way::Tells(DryRun::new(context, Some(api))),
@@ -96,12 +96,12 @@ impl Client {
         Client { way, ..self }
     }
 
-    /// The same, if it is to.
+    /// Like `telling`, if `is_dry` is set.
     pub(crate) fn telling_if(self, context: &Context, is_dry: bool) -> Client {
         if is_dry { self.telling(context) } else { self }
     }
 
-    /// A server that cannot be asked, in Go's words.
+    /// Formats connection errors as Go's HTTP client does.
     fn told(&self, method: &str, path: &str, status: Status) -> Status {
         let before = ["dial tcp", "tls: ", "remote error: ", "http2: ", "EOF"];
         if !before.iter().any(|start| status.message.starts_with(start)) {
@@ -137,7 +137,7 @@ impl Client {
         self.get(&path("v1", kind, namespace, name)).await
     }
 
-    /// A text of a config map.
+    /// One entry of a ConfigMap.
     pub(crate) async fn data(&self, namespace: &str, name: &str, key: &str) -> Outcome<String> {
         let map = self.object("ConfigMap", namespace, name).await?;
         let text = map["data"][key].as_str();
@@ -163,7 +163,7 @@ impl Client {
         answer.map_err(|status| self.told("Delete", path, status))
     }
 
-    /// Makes an object, or gives the one there its contents.
+    /// Creates or updates an object, with retries.
     pub(crate) async fn put(&self, object: &Value) -> Outcome {
         let mut left_us = PATIENCE_US;
         loop {
@@ -199,7 +199,7 @@ impl Client {
     }
 }
 
-/// Where an object is; its name may be empty.
+/// The URL path of an object, or of its collection if the name is empty.
 pub(crate) fn path(api_version: &str, kind: &str, namespace: &str, name: &str) -> String {
     of_kind(api_version, kind).map(|resource| resource.path(namespace, name)).unwrap_or_default()
 }

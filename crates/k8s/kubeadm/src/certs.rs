@@ -1,4 +1,4 @@
-//! `kubeadm certs`: how long the certificates last, and new ones.
+//! `kubeadm certs`: expiry checks and renewal.
 
 use std::rc::Rc;
 
@@ -10,7 +10,7 @@ use crate::copy_certs;
 use crate::failure::Outcome;
 use crate::objects::printed;
 
-/// What the cluster says of its certificates; without one, flags, a file or the defaults.
+/// The configuration from the cluster if it is reachable, else from flags, a file or the defaults.
 async fn config(context: &Context, prefix: &str, quiet: bool) -> Outcome<Config> {
     let file = match context.flags.text("kubeconfig") {
         "" => crate::context::ADMIN,

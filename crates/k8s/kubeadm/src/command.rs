@@ -1,5 +1,4 @@
-//! The tree of commands: which of them the words name, and what is said when none fits. It mirrors spf13/cobra as
-//! kubeadm uses it.
+//! The command tree and command lookup, after spf13/cobra as kubeadm uses it.
 
 use std::borrow::Cow;
 use std::rc::Rc;
@@ -26,7 +25,7 @@ pub(crate) enum Part {
     Reset(&'static Phase<Reset>),
 }
 
-/// What a command does.
+/// A command's action.
 #[derive(Clone, Copy)]
 pub(crate) enum Run {
     Program(Program),
@@ -34,23 +33,23 @@ pub(crate) enum Run {
     Phase(Part, &'static str),
     /// Renews the certificate of that name.
     Renew(&'static str),
-    /// Nothing without one of the commands below it.
+    /// Only groups its subcommands.
     Group,
-    /// kubeadm has it, the lab has not.
+    /// Exists upstream but not in the lab.
     Absent,
 }
 
-/// A command and those below it.
+/// A command and its subcommands.
 pub(crate) struct Command {
     pub(crate) name: &'static str,
-    /// What stands behind the name in its usage.
+    /// The arguments shown after the name in its usage.
     pub(crate) usage: &'static str,
     pub(crate) aliases: &'static [&'static str],
     pub(crate) short: Cow<'static, str>,
     pub(crate) flags: Vec<&'static Spec>,
-    /// Those below have them, too.
+    /// Persistent flags, which subcommands inherit.
     pub(crate) shared: Vec<&'static Spec>,
-    /// So many words may follow.
+    /// The maximum number of positional arguments.
     pub(crate) words_max: usize,
     pub(crate) run: Run,
     pub(crate) below: Vec<Command>,
@@ -103,7 +102,7 @@ pub(crate) struct Found<'c> {
     pub(crate) words: Vec<String>,
 }
 
-/// The flags of the last of these commands, each of which is below the one before it.
+/// The flags of the last command in `line`, a path from the root.
 fn flags_of(line: &[&Command]) -> FlagSet {
     let mut flags = FlagSet::default();
     let mut declare = |specs: &[&'static Spec], inherited| {
@@ -117,10 +116,10 @@ fn flags_of(line: &[&Command]) -> FlagSet {
     flags
 }
 
-/// Follows the words as far as they name commands.
+/// Resolves the leading words to a command.
 ///
 /// # Errors
-/// The text for a name that there is not.
+/// The message for an unknown command.
 pub(crate) fn find<'c>(root: &'c Command, words: &[String]) -> Result<Found<'c>, String> {
     let (mut line, mut words) = (vec![root], words.to_vec());
     let mut path = root.name.to_string();

@@ -85,7 +85,7 @@ fn phases_of_reset() -> Command {
     all
 }
 
-/// The phases of a command as commands of their own.
+/// The phases of a command as subcommands.
 fn phases<D>(
     short: &'static str,
     phases: &'static [Phase<D>],
@@ -102,7 +102,7 @@ fn phase<D>(
 ) -> Command {
     let one = |name, short| {
         let command = Command::new(name, short, Run::Phase(part(phase), above));
-        // Whoever looks for a cluster can be told where it is.
+        // Phases that do discovery accept the API server's endpoint as an argument.
         let command = match phase.flags.contains(&"discovery-file") {
             true => command.words("[api-server-endpoint]", 1),
             false => command,
@@ -284,7 +284,7 @@ fn upgrades() -> Command {
     Command::group("upgrade", short, below)
 }
 
-/// Runs what a command stands for; a group has nothing to run.
+/// Runs a command's action. A group has none.
 pub(crate) async fn run(run: Run, context: Rc<Context>) -> crate::failure::Outcome {
     match run {
         Run::Program(program) => program(context).await,

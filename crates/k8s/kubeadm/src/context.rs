@@ -1,4 +1,4 @@
-//! What every command has at hand: its flags and words, and the machine.
+//! The context of a command: its flags, its arguments and the machine.
 
 use golang::pflag::FlagSet;
 use posix::{Exit, FsError, Process};
@@ -13,11 +13,11 @@ pub(crate) const ADMIN: &str = "/etc/kubernetes/admin.conf";
 pub(crate) struct Context {
     pub(crate) process: Process,
     pub(crate) flags: FlagSet,
-    /// Those that are no flags.
+    /// The positional arguments.
     pub(crate) words: Vec<String>,
 }
 
-/// `no such file or directory`, where the C library's text begins with a capital.
+/// Lower-cases a C library error as Go does: `no such file or directory`.
 pub(crate) fn go_error(error: FsError) -> String {
     let (first, rest) = error.split_at(error.len().min(1));
     first.to_lowercase() + rest
@@ -28,12 +28,12 @@ impl Context {
         self.process.out(text.as_ref()).await
     }
 
-    /// One line.
+    /// Prints one line.
     pub(crate) async fn say(&self, text: impl AsRef<str>) -> Result<(), Exit> {
         self.out(format!("{}\n", text.as_ref())).await
     }
 
-    /// A warning in klog's way.
+    /// Logs a warning in klog format.
     pub(crate) async fn warn(&self, place: &str, text: &str) -> Result<(), Exit> {
         let (now_us, pid) = (self.process.kernel.wall_us(), self.process.proc.pid);
         self.process.err(golang::klog::line(now_us, pid, 'W', place, text)).await
@@ -44,7 +44,7 @@ impl Context {
         i64::try_from(self.process.kernel.wall_us() / 1_000_000).unwrap_or(i64::MAX)
     }
 
-    /// Chance from the machine.
+    /// Random bytes from the machine.
     pub(crate) fn random(&self, length: usize) -> Vec<u8> {
         let words = std::iter::repeat_with(|| self.process.kernel.random_u64().to_be_bytes());
         words.flatten().take(length).collect()
@@ -60,7 +60,7 @@ impl Context {
         bytes.map_err(|error| format!("open {path}: {}", go_error(error)))
     }
 
-    /// Makes a file with its folders, or gives the one there these bytes.
+    /// Writes a file, creating its parent directories.
     pub(crate) fn write(&self, path: &str, bytes: impl AsRef<[u8]>, mode: u32) -> Outcome {
         let (files, user, path) =
             (self.process.files(), self.process.user, self.process.path(path));
@@ -71,7 +71,7 @@ impl Context {
         Ok(())
     }
 
-    /// Makes a folder with those above it.
+    /// Creates a directory and its parents.
     pub(crate) fn make_dir(&self, path: &str, mode: u32) -> Outcome {
         let (files, path) = (self.process.files(), self.process.path(path));
         let made = files.make_dirs(&path, self.process.user);
@@ -85,7 +85,7 @@ impl Context {
         gone.map_err(|error| format!("unlinkat {path}: {}", go_error(error)).into())
     }
 
-    /// Runs another program to its end; what it prints is not shown.
+    /// Runs another program to completion, discarding its output.
     pub(crate) async fn run(&self, words: &[&str]) -> i32 {
         let mut child = self.process.child(words.iter().copied());
         child.io = child.io.with(1, posix::Fd::Null).with(2, posix::Fd::Null);

@@ -1,7 +1,7 @@
-//! The certificates that all control planes share, from one to the next through the cluster (`phases/copycerts`): the
-//! secret `kubeadm-certs`, encrypted with a key that only people know.
+//! Shares certificates between control plane nodes (`phases/copycerts`) through the `kubeadm-certs`
+//! Secret, encrypted with a key that is not stored in the cluster.
 //!
-//! It belongs to a token that ends after two hours, and goes with it.
+//! The Secret is owned by a token that expires after two hours, and is deleted with it.
 
 use aes_gcm::aead::Aead;
 use aes_gcm::{Aes256Gcm, KeyInit};
@@ -17,7 +17,7 @@ use crate::failure::{Outcome, While};
 use crate::objects;
 
 const SECRET: &str = "kubeadm-certs";
-/// Below the folder of certificates. One that is missing there is empty in the secret.
+/// Paths in the certificate directory. A missing file becomes an empty entry in the Secret.
 const FILES: [&str; 8] = [
     "ca.crt",
     "ca.key",
@@ -31,7 +31,7 @@ const FILES: [&str; 8] = [
 const KEY_BYTES: usize = 32;
 const NONCE_BYTES: usize = 12;
 
-/// A new key, as people hand it on.
+/// A new certificate key, in hex.
 pub(crate) fn new_key(context: &Context) -> String {
     context.random(KEY_BYTES).iter().map(|byte| format!("{byte:02x}")).collect()
 }
@@ -48,7 +48,7 @@ fn decode(key: &str) -> Result<Vec<u8>, String> {
     Ok((0..key.len()).step_by(2).map(pair).collect())
 }
 
-/// Why a key cannot be one.
+/// Why a certificate key is invalid, if it is.
 pub(crate) fn fault(key: &str) -> Option<String> {
     match decode(key) {
         Err(why) => Some(format!("certificate key decoding error: {why}")),
@@ -67,7 +67,7 @@ fn cipher(key: &str) -> Outcome<Aes256Gcm> {
         .map_err(|_| format!("crypto/aes: invalid key size {size}"))?)
 }
 
-/// Chance first, then the file.
+/// Encrypts a file. The nonce comes first, then the ciphertext.
 fn seal(cipher: &Aes256Gcm, nonce: &[u8], file: &[u8]) -> Vec<u8> {
     let nonce: [u8; NONCE_BYTES] = nonce.try_into().expect("as much chance as it takes");
     let sealed = cipher.encrypt(&nonce.into(), file).expect("no file is too large");
@@ -82,12 +82,12 @@ fn open(cipher: &Aes256Gcm, sealed: &[u8]) -> Result<Vec<u8>, &'static str> {
     opened.map_err(|_| "cipher: message authentication failed")
 }
 
-/// What a file is called in the secret.
+/// A file's key in the Secret.
 fn entry(file: &str) -> String {
     file.replace('/', "-")
 }
 
-/// Puts the certificates of this machine into the cluster.
+/// Uploads this machine's certificates to the Secret.
 pub(crate) async fn upload(
     context: &Context,
     config: &Config,
@@ -143,7 +143,7 @@ pub(crate) async fn upload(
     Ok(())
 }
 
-/// Copies those that somebody has brought into another folder.
+/// Copies the shared certificates that exist into another directory.
 pub(crate) fn copy(context: &Context, from: &str, to: &str) -> Outcome {
     for file in FILES {
         let path = format!("{from}/{file}");
@@ -154,7 +154,7 @@ pub(crate) fn copy(context: &Context, from: &str, to: &str) -> Outcome {
     Ok(())
 }
 
-/// Takes them from there into the folder of certificates.
+/// Downloads the certificates from the Secret into the certificate directory.
 pub(crate) async fn download(
     context: &Context,
     config: &Config,
@@ -212,11 +212,11 @@ mod tests {
 
     const KEY: &str = "000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f";
 
-    /// Made with another library, in the form that the real one reads.
+    /// Encrypted with another library, in the format that real kubeadm reads.
     const SEALED: &str = "BwcHBwcHBwcHBwcHbkrFOR17vpKv/nL05aN3Shh9ffMRMWDnX+gPPyQ=";
 
     #[test]
-    fn what_others_have_encrypted_is_read() {
+    fn ciphertext_from_another_library_is_decrypted() {
         let sealed = decode_padded(SEALED).unwrap();
         assert_eq!(open(&cipher(KEY).unwrap(), &sealed), Ok(b"a certificate".to_vec()));
         assert_eq!(seal(&cipher(KEY).unwrap(), &[7; NONCE_BYTES], b"a certificate"), sealed);

@@ -1,7 +1,8 @@
-//! `--dry-run`: a client that tells what it would ask for (`util/apiclient/dryrun.go`), and a folder for the files that
-//! would be written (`util/dryrun`).
+//! `--dry-run`: a client that prints its requests (`util/apiclient/dryrun.go`), and a temporary
+//! directory for the files that would be written (`util/dryrun`).
 //!
-//! Where there is a cluster it is read. What would be written is remembered, so that the steps after it find it.
+//! Reads go to the cluster if there is one. Writes are kept in memory, so that later steps see
+//! them.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -17,11 +18,11 @@ use crate::failure::Outcome;
 use crate::kubelet;
 use crate::manifests::CONTROL_PLANE;
 
-/// Of whom nobody knows anything.
+/// The fake Node returned for an unknown node.
 const NODE: &str = include_str!("data/dry-run-node.yaml");
 const ABSENT: &str = "[dryrun] Real object does not exist. Attempting to";
 
-/// What a path of the API server means.
+/// A parsed API path.
 #[derive(Debug, PartialEq, Eq)]
 struct Place<'p> {
     /// `core/v1`
@@ -33,7 +34,7 @@ struct Place<'p> {
 }
 
 impl<'p> Place<'p> {
-    /// None for what is no resource, such as `/version`.
+    /// `None` for a non-resource path such as `/version`.
     fn of(path: &'p str) -> Option<Place<'p>> {
         let path = path.split('?').next().unwrap_or(path);
         let parts: Vec<&str> = path.trim_matches('/').split('/').collect();
@@ -77,7 +78,7 @@ impl DryRun {
         DryRun { process: context.process.clone(), api, written: RefCell::default() }
     }
 
-    /// Whoever has stopped to read is noticed when the next step says something.
+    /// Ignores a closed stdout; the next step's output will detect it.
     async fn say(&self, text: String) {
         let _ = self.process.out(text + "\n").await;
     }
@@ -115,7 +116,7 @@ impl DryRun {
             self.attach(&object).await;
             return Ok(object);
         }
-        // Without a cluster everybody knows that there is no node.
+        // Without a cluster, the expected absence of the node is not reported.
         if self.api.is_some() || !is_node {
             self.say(format!(
                 "{ABSENT} {verb} from followup reactors or from the fake client tracker"
@@ -182,7 +183,7 @@ impl DryRun {
     }
 }
 
-/// A new folder for what would be written, unless a variable names one.
+/// Creates the dry-run directory, unless an environment variable names one.
 pub(crate) async fn folder(context: &Context, variable: &str, name: &str) -> Outcome<String> {
     let env = context.process.env_texts();
     if let Some(folder) = env.get(variable).filter(|folder| !folder.is_empty()) {
@@ -198,7 +199,7 @@ pub(crate) async fn folder(context: &Context, variable: &str, name: &str) -> Out
     Ok(folder)
 }
 
-/// A file from such a folder, under the path that it would have.
+/// Prints a file from the dry-run directory under the path that it would have.
 pub(crate) async fn show_file(context: &Context, folder: &str, path: &str) -> Outcome {
     let name = path.rsplit('/').next().unwrap_or(path);
     let content = context.read(&format!("{folder}/{name}"))?;
@@ -215,7 +216,7 @@ pub(crate) async fn show_manifests(context: &Context, folder: &str) -> Outcome {
     Ok(())
 }
 
-/// What lies in the folder once the kubelet would start.
+/// Prints the contents of the dry-run directory at the point where the kubelet would start.
 pub(crate) async fn show(context: &Context, folder: &str, is_control_plane: bool) -> Outcome {
     let what = match is_control_plane {
         true => "certificates, kubeconfig files and control plane manifests",

@@ -1,6 +1,7 @@
-//! The members of the cluster's etcd as kubeadm asks them (`util/etcd`): who belongs to it, one more, one less.
+//! kubeadm's etcd client (`util/etcd`): lists, adds, promotes and removes members.
 //!
-//! The API server's pods say where the members are; after that etcd's own list counts. Left out: an etcd elsewhere.
+//! The initial endpoints come from the etcd pods' annotations, and are then replaced by etcd's
+//! member list. Left out: external etcd.
 
 use std::rc::Rc;
 
@@ -25,13 +26,13 @@ use crate::failure::{Outcome, While};
 /// How long one request may take.
 const REQUEST_US: u64 = 2_000_000;
 const TIMED_OUT: &str = "context deadline exceeded";
-/// Where a pod says how etcd's clients reach its member.
+/// The pod annotation with a member's client URL.
 const ANNOTATION: &str = "kubeadm.kubernetes.io/etcd.advertise-client-urls";
 
 pub(crate) struct Etcd<'c> {
     context: &'c Context,
     tls: Rc<ClientConfig>,
-    /// Their clients' URLs.
+    /// The members' client URLs.
     endpoints: Vec<String>,
     /// How long all attempts may take.
     limit_us: u64,
@@ -47,7 +48,7 @@ fn first(urls: &[String]) -> &str {
 }
 
 impl<'c> Etcd<'c> {
-    /// The cluster that the API server's pods belong to, with the certificates of this machine.
+    /// Connects to the etcd cluster found through its pods, using this machine's certificates.
     pub(crate) async fn of_cluster(
         context: &'c Context,
         config: &Config,
@@ -62,7 +63,7 @@ impl<'c> Etcd<'c> {
         let limit_us = config.timeout_us("etcdAPICall");
         let mut etcd = Etcd { context, tls: Rc::new(tls), endpoints, limit_us };
         let members = etcd.members().await.while_doing("error syncing endpoints with etcd")?;
-        // One that has not started yet has none.
+        // A member that has not started has no client URLs.
         etcd.endpoints = members.iter().flat_map(|member| member.client_ur_ls.clone()).collect();
         Ok(etcd)
     }
@@ -84,12 +85,12 @@ impl<'c> Etcd<'c> {
                 Ok(A::decode(bytes).map_err(|why| why.to_string())?)
             }
             Some(Ok(CallResult::Reply(Err(status)))) => Err(status.message.into()),
-            // Whoever is not there is waited for until the time is over.
+            // The real client retries an unreachable member until its deadline.
             _ => Err(TIMED_OUT.into()),
         }
     }
 
-    /// Asks one member after the other, until one has done it.
+    /// Tries each endpoint until one succeeds.
     async fn call<A: Message + Default>(&self, method: &str, request: &impl Message) -> Outcome<A> {
         let mut last = TIMED_OUT.into();
         for url in &self.endpoints {
@@ -124,12 +125,13 @@ impl<'c> Etcd<'c> {
         Ok(())
     }
 
-    /// Makes a learner of whoever will be at that URL, and tells whom it finds: names and URLs, its own with them.
+    /// Adds a learner with this peer URL. Returns the names and peer URLs of all members, including
+    /// the new one.
     pub(crate) async fn add(&mut self, name: &str, url: &str) -> Outcome<Vec<(String, String)>> {
         let request = MemberAddRequest { peer_ur_ls: vec![url.into()], is_learner: true };
         let add = async || {
             let members = self.list().await?;
-            // It may have been added by an attempt of which nothing was heard.
+            // An earlier attempt may have succeeded without a response.
             if members.iter().any(|member| first(&member.peer_ur_ls) == url) {
                 return Ok(members);
             }
@@ -150,7 +152,7 @@ impl<'c> Etcd<'c> {
         Ok(members.iter().map(named).collect())
     }
 
-    /// Gives a learner its vote, as soon as it has all that the others have.
+    /// Promotes a learner, retrying until it has caught up.
     pub(crate) async fn promote(&self, url: &str) -> Outcome {
         let promote = async || {
             let members = self.list().await?;
@@ -166,7 +168,7 @@ impl<'c> Etcd<'c> {
         poll(self.context, self.limit_us, promote).await
     }
 
-    /// Takes out whoever is at that URL, unless it is alone.
+    /// Removes the member with this peer URL, unless it is the last one.
     pub(crate) async fn remove(&self, url: &str) -> Outcome {
         let remove = async || {
             let members = self.list().await?;
@@ -182,7 +184,7 @@ impl<'c> Etcd<'c> {
     }
 }
 
-/// What etcd's pods say of their members.
+/// The client URLs in the annotations of the etcd pods.
 async fn endpoints(admin: &Client) -> Outcome<Vec<String>> {
     let labels = "labelSelector=component%3Detcd%2Ctier%3Dcontrol-plane";
     let pods = admin.get(&format!("/api/v1/namespaces/kube-system/pods?{labels}")).await?;

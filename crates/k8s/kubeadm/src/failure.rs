@@ -1,15 +1,15 @@
-//! Why kubeadm ends early, and how it says so (`util/errors`).
+//! kubeadm's errors and their output format (`util/errors`).
 
 use apimachinery::status::Status;
 use posix::Exit;
 
 #[derive(Debug)]
 pub(crate) enum Failure {
-    /// It was ended, or has said all.
+    /// Exit without a further message.
     Exit(Exit),
     /// An error's text.
     Said(String),
-    /// The real one has it.
+    /// A feature that the lab lacks.
     Absent(String),
 }
 
@@ -20,7 +20,7 @@ impl Failure {
         Failure::Absent(what.into())
     }
 
-    /// The same error with what was to be done before it.
+    /// Prefixes the error with context.
     pub(crate) fn while_doing(self, what: &str) -> Failure {
         match self {
             Failure::Said(why) => Failure::Said(format!("{what}: {why}")),
@@ -37,7 +37,7 @@ impl Failure {
         }
     }
 
-    /// What standard error shows at the end.
+    /// The final message on stderr.
     pub(crate) fn message(&self) -> String {
         let text = self.text();
         match self {
@@ -50,7 +50,7 @@ impl Failure {
     }
 }
 
-/// What an error was about.
+/// Adds context to an error.
 pub(crate) trait While<T> {
     fn while_doing(self, what: &str) -> Outcome<T>;
 }

@@ -1,4 +1,4 @@
-//! The flags of all commands, with what kubeadm says of them (`cmd/options`).
+//! The flags of all commands, with kubeadm's help texts (`cmd/options`).
 
 use golang::pflag::{Kind, Spec};
 
@@ -223,7 +223,7 @@ static ALL: &[Spec] = &[
         "Describes the ways in which this token can be used. You can pass --usages multiple times \
          or provide a comma separated list of options. Valid options: [signing,authentication]",
     ),
-    // what prints
+    // output
     text("output", "Output format; available options are 'yaml', 'json' and 'short'").short('o'),
     text_or("experimental-output", "text", "Output format. One of: text|json|yaml.").short('o'),
     list(
@@ -234,10 +234,10 @@ static ALL: &[Spec] = &[
     ),
 ];
 
-/// The flags of these names.
+/// Looks up flags by name.
 ///
 /// # Panics
-/// For a name that there is not.
+/// If a name is unknown.
 pub(crate) fn named(names: &[&str]) -> Vec<&'static Spec> {
     let found = |name: &&str| ALL.iter().find(|spec| spec.name == *name).expect("a flag's name");
     names.iter().map(found).collect()

@@ -1,4 +1,4 @@
-//! The kubeconfigs of a control plane: who they make of their reader, and what is in them (`phases/kubeconfig`).
+//! The kubeconfigs of a control plane node and their identities (`phases/kubeconfig`).
 
 use apimachinery::{Value, yaml};
 use pki::Certificate;
@@ -16,7 +16,7 @@ use crate::failure::{Outcome, While};
 #[derive(Debug)]
 pub(crate) struct Spec {
     pub(crate) file: &'static str,
-    /// What its certificate is for, as renewing it says; empty where kubeadm does not renew it.
+    /// Its description in renewal messages; empty if kubeadm does not renew it.
     pub(crate) long_name: &'static str,
     /// Empty for the node.
     user: &'static str,
@@ -64,7 +64,7 @@ pub(crate) static ALL: [Spec; 5] = [
     },
 ];
 
-/// What is to be in a file of that name.
+/// The spec for this file name.
 pub(crate) fn of_file(file: &str) -> impl Iterator<Item = &'static Spec> {
     ALL.iter().filter(move |spec| spec.file == file)
 }
@@ -94,7 +94,7 @@ pub(crate) fn document(
     })
 }
 
-/// One of them, unless it is there.
+/// Writes one kubeconfig unless it exists.
 pub(crate) async fn write(
     context: &Context,
     config: &Config,
@@ -132,7 +132,7 @@ pub(crate) async fn write(
     context.write(&path, yaml::write(&kubeconfig), 0o600)
 }
 
-/// Refuses a kubeconfig that trusts another authority.
+/// Rejects an existing kubeconfig that trusts a different CA.
 async fn check(context: &Context, path: &str, authority: &Authority, server: &str) -> Outcome {
     let kubeconfig = read(context, path).while_doing(&format!(
         "failed to load kubeconfig file {path} that already exists on disk"
@@ -164,7 +164,7 @@ pub(crate) fn read(context: &Context, path: &str) -> Outcome<Value> {
     yaml::read(&text).map_err(|why| format!("error loading config file \"{path}\": {why}").into())
 }
 
-/// The authority that a kubeconfig's cluster trusts.
+/// The CA that a kubeconfig's cluster trusts.
 pub(crate) fn authority_of(context: &Context, cluster: &Value) -> Outcome<Certificate> {
     let bytes = match cluster["certificate-authority-data"].as_str() {
         Some(data) => decode_padded(data).ok_or("illegal base64 data")?,

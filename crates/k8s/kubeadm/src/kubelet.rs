@@ -7,17 +7,17 @@ use crate::context::Context;
 use crate::failure::Outcome;
 
 pub(crate) const FOLDER: &str = "/var/lib/kubelet";
-/// In that folder.
+/// Files in that directory.
 pub(crate) const CONFIGURATION: &str = "config.yaml";
 pub(crate) const VARIABLES: &str = "kubeadm-flags.env";
 
-/// Whether the machine has such a service.
+/// Whether the machine has a kubelet unit.
 pub(crate) fn has_service(context: &Context) -> bool {
     let places = ["/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"];
     places.iter().any(|folder| context.exists(&format!("{folder}/kubelet.service")))
 }
 
-/// Stops it, so that it does not read half of what follows.
+/// Stops the kubelet, so that it does not read a half-written configuration.
 pub(crate) async fn stop(context: &Context) -> Outcome {
     if !has_service(context) {
         let text = "[kubelet-start] Couldn't detect a kubelet service, can't make sure the kubelet \
@@ -35,7 +35,7 @@ pub(crate) async fn stop(context: &Context) -> Outcome {
     Ok(())
 }
 
-/// Starts it with what its unit files say now.
+/// Reloads the unit files and restarts the kubelet.
 pub(crate) async fn start(context: &Context) -> Outcome {
     context.say("[kubelet-start] Starting the kubelet").await?;
     if !has_service(context) {
@@ -90,7 +90,7 @@ async fn write_variables(
     context.write(&path, variables(context, config, with_taints), 0o644)
 }
 
-/// What is this node's own.
+/// Writes the node-specific configuration.
 async fn write_own(context: &Context, config: &Config, folder: &str) -> Outcome {
     write_one(context, folder, "instance-config.yaml", &own(config)).await
 }
@@ -99,7 +99,7 @@ fn own(config: &Config) -> String {
     format!("containerRuntimeEndpoint: \"{}\"\n", config.socket())
 }
 
-/// Its configuration: what all nodes share, and this node's own on top.
+/// Writes the shared kubelet configuration, patched with the node-specific one.
 pub(crate) async fn write_shared(context: &Context, config: &Config, folder: &str) -> Outcome {
     let mut whole = config.kubelet.clone();
     merge(&mut whole, &yaml::read(&own(config)).unwrap_or(Value::Null));
@@ -123,7 +123,7 @@ pub(crate) async fn write(context: &Context, config: &Config, folder: &str) -> O
     write_shared(context, config, folder).await
 }
 
-/// The same for one that joins. A worker has its taints from the start.
+/// Writes the kubelet's files on a joining node. A worker registers with its taints.
 pub(crate) async fn write_joining(
     context: &Context,
     config: &Config,

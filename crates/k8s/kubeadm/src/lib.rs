@@ -1,15 +1,18 @@
-//! `kubeadm` 1.37: a control plane's certificates, files and first objects, in the ways and words of the real one.
+//! `kubeadm` 1.37: creates a control plane's certificates, files and initial objects, with
+//! upstream's behaviour and output.
 //!
-//! [`command`] finds the command that the words name in the tree of [`commands`]. Most work on a [`config`]: [`init`]
-//! goes through its phases, for which [`certificates`], [`kubeconfig`], [`manifests`] and [`kubelet`] write files and
-//! [`objects`] has what the cluster keeps; [`api`] asks the API server, [`wait`] waits for it. More control planes share
-//! certificates ([`copy_certs`]) and members of one etcd ([`etcd`]). [`join`], [`reset`], [`upgrade`], [`token`],
-//! [`certs`] and [`settings`] are the commands of these names.
+//! [`command`] looks up the command in the tree of [`commands`]. Most work on a [`config`].
+//! [`init`] runs its phases, for which [`certificates`], [`kubeconfig`], [`manifests`] and
+//! [`kubelet`] write files and [`objects`] provides API objects; [`api`] is the API client, and
+//! [`wait`] waits for components. Additional control plane nodes share certificates
+//! ([`copy_certs`]) and join one etcd cluster ([`etcd`]). [`join`], [`reset`], [`upgrade`],
+//! [`token`], [`certs`] and [`settings`] implement the other commands.
 //!
-//! Services are `systemctl`'s and containers `crictl`'s, which it calls. The image of etcd is that of the lab's etcd,
-//! where the real 1.37.2 names 3.7.0-0. What kubeadm has beside this answers `not in this lab`.
+//! It calls `systemctl` for services and `crictl` for containers. The etcd image is that of the
+//! lab's etcd, whereas the real 1.37.2 uses 3.7.0-0. Other kubeadm features report `not in this
+//! lab`.
 
-// An error is as large as an object of serde_json, which other crates of the same build decide.
+// `Status` holds a `serde_json::Value`, whose size depends on features that other crates enable.
 #![allow(clippy::result_large_err)]
 
 mod api;
@@ -54,7 +57,7 @@ pub fn find(name: &str) -> Option<Program> {
     (name == "kubeadm").then_some(|process| Box::pin(kubeadm(process)))
 }
 
-/// What can follow these words, for completion; None where they are wrong.
+/// The completions after these words; `None` if they are invalid.
 pub fn outline(words: &[String]) -> Option<Outline> {
     let root = commands::tree();
     let found = command::find(&root, words).ok()?;

@@ -1,4 +1,4 @@
-//! The objects that kubeadm puts into a new cluster, from small manifests with gaps.
+//! The objects that kubeadm creates in a new cluster, from manifest templates.
 
 use apimachinery::yaml::Documents;
 use apimachinery::{Value, yaml};
@@ -12,7 +12,7 @@ const ACCESS: &str = include_str!("data/access.yaml");
 const COREDNS: &str = include_str!("data/coredns.yaml");
 const KUBE_PROXY: &str = include_str!("data/kube-proxy-addon.yaml");
 
-/// The documents of a manifest of this program.
+/// Parses an embedded manifest.
 pub(crate) fn documents(text: &str) -> Vec<Value> {
     Documents::new(text)
         .map(|document| document.expect("a manifest in this program is YAML"))
@@ -25,12 +25,12 @@ pub(crate) fn access(name: &str) -> Vec<Value> {
     all.filter(|object| object["metadata"]["name"] == name).collect()
 }
 
-/// Fills gaps such as `$(IMAGE)`.
+/// Fills placeholders such as `$(IMAGE)`.
 fn fill(text: &str, gaps: &[(&str, &str)]) -> String {
     let filled = gaps
         .iter()
         .fold(text.to_string(), |text, (name, value)| text.replace(&format!("$({name})"), value));
-    // What stands before the first document credits its authors.
+    // Drop the attribution header before the first document.
     filled.find("---\n").map_or(filled.clone(), |at| filled[at..].into())
 }
 
@@ -41,7 +41,7 @@ pub(crate) fn coredns(config: &Config) -> String {
     fill(COREDNS, &[("IMAGE", &image), ("ADDRESS", &address), ("DOMAIN", &domain)])
 }
 
-/// The same of kube-proxy.
+/// The kube-proxy add-on's manifest.
 pub(crate) fn kube_proxy(config: &Config) -> String {
     let indented: String =
         yaml::write(&config.proxy).lines().map(|line| format!("    {line}\n")).collect();
@@ -50,7 +50,7 @@ pub(crate) fn kube_proxy(config: &Config) -> String {
     fill(KUBE_PROXY, &gaps)
 }
 
-/// A config map of one text.
+/// A ConfigMap with one entry.
 pub(crate) fn config_map(namespace: &str, name: &str, key: &str, text: &str) -> Value {
     let mut map = json!({
         "apiVersion": "v1",
@@ -73,7 +73,7 @@ pub(crate) fn sign(map: &mut Value) {
         format!("sha256:{hash}").into();
 }
 
-/// The secret that a token is; `now_s` is when it is made.
+/// The Secret of a bootstrap token created at `now_s`.
 pub(crate) fn token_secret(token: &Value, now_s: i64) -> Value {
     let text = |field: &str| token[field].as_str().unwrap_or_default().to_string();
     let whole = text("token");
@@ -109,7 +109,7 @@ pub(crate) fn token_secret(token: &Value, now_s: i64) -> Value {
     })
 }
 
-/// An object as `--output` wants it.
+/// Formats an object for `--output`.
 pub(crate) fn printed(object: &Value, output: &str) -> Result<String, String> {
     match output {
         "json" => Ok(apimachinery::json::indented(object) + "\n"),

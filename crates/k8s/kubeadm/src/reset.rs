@@ -1,7 +1,7 @@
-//! `kubeadm reset`: what `init` and `join` have made is gone, as far as it lies on this machine (`cmd/reset.go`), in
-//! phases each of which is a command of its own.
+//! `kubeadm reset`: undoes `init` or `join` on this machine (`cmd/reset.go`) in phases, each also
+//! available as a subcommand.
 //!
-//! Other members of etcd hear that this one is gone for good. Containers are removed by `crictl`.
+//! The local etcd member is removed from its cluster. Containers are removed with `crictl`.
 
 use std::rc::Rc;
 
@@ -44,7 +44,7 @@ For information on how to perform this cleanup manually, please see:
 
 ";
 
-/// Asks a person, who may say no.
+/// Asks the user for confirmation.
 pub(crate) async fn confirm(context: &Context, action: &str) -> Outcome {
     context.out(format!("[{action}] Are you sure you want to proceed? [y/N]: ")).await?;
     let line = context.process.stdin().line().await.map(|(line, _)| line).unwrap_or_default();
@@ -55,7 +55,7 @@ pub(crate) async fn confirm(context: &Context, action: &str) -> Outcome {
     }
 }
 
-/// Removes what is in a folder, and not the folder.
+/// Empties a directory.
 fn clean(context: &Context, folder: &str) -> Outcome {
     let path = context.process.path(folder);
     for name in context.process.files().list(&path) {
@@ -64,7 +64,7 @@ fn clean(context: &Context, folder: &str) -> Outcome {
     Ok(())
 }
 
-/// Where etcd has its data: as the cluster says, else as its manifest does, else where it usually is.
+/// etcd's data directory: from the cluster's configuration, else its manifest, else the default.
 async fn data_dir(context: &Context, config: Option<&Config>) -> Outcome<String> {
     if let Some(config) = config {
         return Ok(config.data_dir());
@@ -87,11 +87,11 @@ async fn leave_etcd(context: &Context, config: &Config, kubeconfig: &str) -> Out
     etcd.remove(&peer_url(config)).await
 }
 
-/// What all phases share.
+/// The state shared by all phases.
 pub(crate) struct Reset {
     context: Rc<Context>,
     is_dry: bool,
-    /// Of the cluster that this machine belongs to, if it can be asked.
+    /// The cluster's configuration, if it is reachable.
     config: Option<Config>,
 }
 
@@ -178,7 +178,8 @@ impl Reset {
             );
             context.warn("removeetcdmember.go:77", &text).await?;
         }
-        // The real one empties etcd's folder while etcd still runs. Here whoever writes to it ends first.
+        // Real kubeadm empties the data directory while etcd is running. Here etcd is stopped
+        // first.
         self.stop().await;
         context.process.kernel.fetch_data_dirs(&[context.process.path(&data)]).await;
         if context.exists(&data) {
@@ -189,7 +190,7 @@ impl Reset {
         Ok(())
     }
 
-    /// Ends the kubelet and all that it has started.
+    /// Stops the kubelet and removes its pods.
     async fn stop(&self) -> i32 {
         let status = self.context.run(&["systemctl", "stop", "kubelet"]).await;
         self.context.run(&["crictl", "rmp", "--all", "--force"]).await;
@@ -258,7 +259,7 @@ fn kubeconfig_of(context: &Context) -> &str {
     }
 }
 
-/// All phases.
+/// Runs all phases.
 pub(crate) async fn reset(context: Rc<Context>) -> Outcome {
     let reset = Reset::new(context.clone()).await?;
     let skipped = context.flags.slice("skip-phases");

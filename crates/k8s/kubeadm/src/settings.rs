@@ -1,4 +1,4 @@
-//! `kubeadm config` and `kubeadm version`: what would be used, and whose words these are.
+//! `kubeadm config` and `kubeadm version`.
 
 use std::rc::Rc;
 
@@ -10,7 +10,7 @@ use crate::context::Context;
 use crate::failure::{Outcome, While};
 use crate::objects::printed;
 
-/// Of a build from the sources, as the lab's kubectl is one.
+/// Placeholder build information for a source build, as in the lab's kubectl.
 const COMMIT: &str = "0000000000000000000000000000000000000000";
 const BUILT: &str = "1970-01-01T00:00:00Z";
 const GO: &str = "go1.26.8";

@@ -1,4 +1,4 @@
-//! `kubeadm token`: the secrets that nodes join with.
+//! `kubeadm token`: manages bootstrap tokens.
 
 use std::rc::Rc;
 
@@ -19,7 +19,7 @@ use crate::objects::token_secret;
 const PATTERN: &str = "\"\\\\A([a-z0-9]{6})\\\\.([a-z0-9]{16})\\\\z\"";
 const ID_PATTERN: &str = "\"\\\\A([a-z0-9]{6})\\\\z\"";
 
-/// `--kubeconfig`, or what `KUBECONFIG`, the home folder or kubeadm itself has.
+/// `--kubeconfig`, else `KUBECONFIG` or `~/.kube/config`, else `admin.conf`.
 fn kubeconfig(context: &Context) -> String {
     if context.flags.changed("kubeconfig") {
         return context.flags.text("kubeconfig").into();
@@ -86,7 +86,7 @@ pub(crate) async fn create(context: Rc<Context>) -> Outcome {
     Ok(context.say(command.replace("\\\n", "").replace('\t', "")).await?)
 }
 
-/// A text of a secret.
+/// A decoded entry of a Secret's data.
 fn data(secret: &Value, key: &str) -> String {
     let bytes = secret["data"][key].as_str().and_then(decode_padded).unwrap_or_default();
     String::from_utf8_lossy(&bytes).into_owned()

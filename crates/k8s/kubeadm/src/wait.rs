@@ -1,7 +1,7 @@
-//! Waiting for what the kubelet starts (`util/apiclient/wait.go`).
+//! Waits for the kubelet and the control plane components (`util/apiclient/wait.go`).
 //!
-//! kubeadm asks each program itself. A controller manager or scheduler that listens nowhere counts as healthy as soon
-//! as the API server has its pod as ready, which is what the kubelet says of it.
+//! kubeadm probes each component directly. An unreachable controller manager or scheduler still
+//! counts as healthy once its mirror pod is ready.
 
 use golang::duration::format_ns;
 
@@ -23,7 +23,7 @@ If you are on a systemd-powered system, you can try to troubleshoot the error wi
 
 ";
 
-/// As Go shows how long something took.
+/// The elapsed time, formatted as a Go duration.
 fn took(context: &Context, since_us: u64) -> String {
     let us = context.process.kernel.now_us() - since_us;
     format_ns(i64::try_from(us).unwrap_or(0) * 1_000)
@@ -33,7 +33,7 @@ fn limit(limit_us: u64) -> String {
     format_ns(i64::try_from(limit_us).unwrap_or(0) * 1_000)
 }
 
-/// Where the kubelet tells how it is; port 0 is nowhere.
+/// The kubelet's health endpoint; port 0 disables it.
 fn kubelet_place(config: &Config) -> (&str, u64) {
     let host = config.kubelet["healthzBindAddress"].as_str().unwrap_or("127.0.0.1");
     (host, config.kubelet["healthzPort"].as_u64().unwrap_or(10_248))
@@ -44,7 +44,7 @@ pub(crate) fn kubelet_url(config: &Config) -> String {
     format!("http://{host}:{port}/healthz")
 }
 
-/// Until the kubelet answers.
+/// Waits until the kubelet is healthy.
 pub(crate) async fn kubelet(context: &Context, config: &Config) -> Outcome {
     let (host, port) = kubelet_place(config);
     if port == 0 {
@@ -76,7 +76,7 @@ pub(crate) async fn kubelet(context: &Context, config: &Config) -> Outcome {
     Ok(())
 }
 
-/// Where a program of the control plane tells how it is, as its manifest says.
+/// A component's health endpoint, from its manifest.
 fn place(context: &Context, config: &Config, name: &str) -> Outcome<(String, &'static str)> {
     let (host_flag, mut host, port, path) = match name {
         API_SERVER => ("advertise-address", config.address(), config.port(), "livez"),
@@ -123,7 +123,7 @@ async fn is_healthy(
     }
 }
 
-/// Until all programs of the control plane answer.
+/// Waits until all control plane components are healthy.
 pub(crate) async fn control_plane(context: &Context, config: &Config, admin: &Client) -> Outcome {
     let limit_us = config.timeout_us("controlPlaneComponentHealthCheck");
     let text = format!(
@@ -189,7 +189,7 @@ Here is one example how you may list all running Kubernetes containers by using 
     )
 }
 
-/// The hash that the kubelet gives to each static pod, by program; it changes when the pod is another.
+/// The config hash of a component's static pod, which changes with its manifest.
 pub(crate) async fn hash(
     context: &Context,
     config: &Config,
@@ -207,7 +207,7 @@ pub(crate) async fn hash(
     poll(context, config.timeout_us("upgradeManifests"), attempt).await.while_doing(&what)
 }
 
-/// Until the kubelet runs another pod of that program than the one of that hash.
+/// Waits until a component's static pod has a hash other than `before`.
 pub(crate) async fn other_hash(
     context: &Context,
     config: &Config,

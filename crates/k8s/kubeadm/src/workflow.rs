@@ -12,7 +12,7 @@ pub(crate) struct Phase<D: 'static> {
     /// Which of the whole command's flags it has when it is called alone.
     pub(crate) flags: &'static [&'static str],
     pub(crate) run: Option<Step<D>>,
-    /// What the command says of itself that does all of them at once; empty where there is none.
+    /// The description of its `all` subcommand; empty if it has none.
     pub(crate) all: &'static str,
     pub(crate) below: &'static [Phase<D>],
 }
@@ -28,13 +28,13 @@ pub(crate) const fn one<D>(
 }
 
 impl<D> Phase<D> {
-    /// It is a step of the whole command alone.
+    /// Whether it only runs as part of the whole command.
     pub(crate) fn is_hidden(&self) -> bool {
         self.short.is_empty()
     }
 }
 
-/// Does the phases that are not skipped. `above` is the full name of what they belong to, with a slash.
+/// Runs the phases that are not skipped. `above` is their parent's full name with a trailing slash.
 pub(crate) async fn run<D>(
     phases: &'static [Phase<D>],
     above: &str,

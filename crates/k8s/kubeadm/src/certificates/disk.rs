@@ -5,7 +5,7 @@ use pki::{Certificate, PrivateKey, PublicKey, pem};
 use crate::context::Context;
 use crate::failure::{Outcome, While};
 
-/// An authority that can sign.
+/// A CA certificate with its key.
 pub(crate) struct Authority {
     pub(crate) certificate: Certificate,
     pub(crate) key: PrivateKey,
@@ -55,7 +55,7 @@ pub(crate) fn pair(context: &Context, folder: &str, file: &str) -> Outcome<Autho
     Ok(Authority { certificate, key })
 }
 
-/// The same, with what the phases say of it that sign with it.
+/// Loads a CA for signing, with the error messages of the phases that use it.
 pub(crate) fn authority(context: &Context, folder: &str, file: &str) -> Outcome<Authority> {
     let there = ["crt", "key"].iter().any(|end| context.exists(&format!("{folder}/{file}.{end}")));
     if !there {

@@ -11,12 +11,12 @@ use crate::config::Config;
 use crate::context::Context;
 use crate::failure::Outcome;
 
-/// A line of it.
+/// A row of the table.
 struct Line {
     name: &'static str,
     /// None where it is missing.
     not_after_s: Option<i64>,
-    /// Who signed it; empty for an authority.
+    /// The signing CA; empty for a CA itself.
     authority: &'static str,
     is_external: bool,
 }
@@ -52,7 +52,7 @@ fn lines(context: &Context, config: &Config) -> Outcome<[Vec<Line>; 2]> {
     Ok([certificates, authorities])
 }
 
-/// A row: its name, when it ends, what is left, and who signed it and has that one's key.
+/// Formats a row: name, expiry, residual time, CA, and whether it is externally managed.
 fn row(line: &Line, now_s: i64) -> String {
     let by = match line.authority {
         "" => String::new(),
@@ -83,7 +83,7 @@ pub(crate) fn table(context: &Context, config: &Config) -> Outcome<String> {
     Ok(Columns::new(10, 3).align(&text))
 }
 
-/// The same for programs.
+/// The same data as a machine-readable object.
 pub(crate) fn object(context: &Context, config: &Config) -> Outcome<Value> {
     let now_s = context.now_s();
     let item = |line: &Line| match line.not_after_s {

@@ -1,4 +1,4 @@
-//! Makes the certificates that are missing: the phases `certs/*` of `kubeadm init`.
+//! Generates missing certificates: the `certs/*` phases of `kubeadm init`.
 
 use pki::extension::{
     AlternativeName, CERT_SIGN, Content, DIGITAL_SIGNATURE, Extension, KEY_ENCIPHERMENT,
@@ -13,10 +13,10 @@ use crate::config::Config;
 use crate::context::Context;
 use crate::failure::{Failure, Outcome, While};
 
-/// Clocks differ, so it is valid from a little before it was made.
+/// Certificates are backdated to allow for clock skew.
 const BACKDATE_S: i64 = 300;
 
-/// Whom a certificate is for, and what for.
+/// A certificate's subject, usages and SANs.
 pub(crate) struct Wanted<'w> {
     pub(crate) common_name: &'w str,
     pub(crate) organization: &'w str,
@@ -54,7 +54,7 @@ fn subject(common_name: &str, organization: &str) -> Vec<u8> {
     Name(attributes.collect()).to_der(Strings::Go)
 }
 
-/// As Go makes it of a key, unless it is told one.
+/// The subject key id that Go derives by default.
 fn key_id(key: &PrivateKey) -> Vec<u8> {
     Sha256::digest(key.public_key().bits())[..20].to_vec()
 }
@@ -125,7 +125,7 @@ pub(crate) fn signed(
     Ok(template.sign(&serial(context), &authority.key, Digest::Sha256))
 }
 
-/// One of them, unless it is there.
+/// Generates one certificate unless it exists.
 pub(crate) async fn certificate(
     context: &Context,
     config: &Config,
@@ -170,7 +170,7 @@ async fn leaf(context: &Context, config: &Config, spec: &Spec, by: &Spec) -> Out
     new_leaf(context, config, spec, &authority).await
 }
 
-/// Makes one that is not there.
+/// Generates a leaf certificate and its key.
 pub(crate) async fn new_leaf(
     context: &Context,
     config: &Config,
@@ -201,7 +201,7 @@ pub(crate) async fn new_leaf(
     Ok(())
 }
 
-/// Whether the authority has signed it, whatever its dates say.
+/// Checks that the CA signed the certificate, ignoring validity dates.
 pub(crate) fn check_signer(certificate: &Certificate, authority: &Certificate) -> Outcome {
     certificate
         .check_signature_of(authority)
@@ -229,8 +229,8 @@ pub(crate) async fn service_accounts(context: &Context, config: &Config) -> Outc
     context.write(&format!("{folder}/sa.pub"), public, 0o600)
 }
 
-/// Refuses an authority without a key whose certificates are not all there (`UsingExternalCA`); tells whether it is
-/// one without a key.
+/// Whether the CA is external, meaning that its key is absent (`UsingExternalCA`). Fails if it is
+/// and some of its certificates are missing.
 pub(crate) fn is_external(context: &Context, config: &Config) -> Outcome<bool> {
     let folder = config.certificates();
     let Ok(authority) = disk::certificate(context, &folder, "ca") else { return Ok(false) };

@@ -1,8 +1,9 @@
-//! The certificates of a control plane: which there are, whom they are for, and who signs them
+//! The certificates of a control plane node, with their subjects and CAs
 //! (`phases/certs/certlist.go`).
 //!
-//! [`make`] makes those that are missing, [`disk`] reads and writes them, [`shared`] completes those of one more control
-//! plane, [`expiration`] tells how long they last and [`renew`] makes them anew. Left out: requests for somebody else's authority, and curves beside P-256.
+//! [`make`] generates missing ones, [`disk`] reads and writes them, [`shared`] completes those of a
+//! joining control plane node, [`expiration`] reports their expiry and [`renew`] renews them. Left
+//! out: CSRs for an external CA, and curves other than P-256.
 
 pub(crate) mod disk;
 pub(crate) mod expiration;
@@ -14,7 +15,7 @@ use pki::extension::{CLIENT_AUTH, SERVER_AUTH};
 
 use crate::config::{Config, texts};
 
-/// Whose names a certificate has.
+/// The set of SANs that a certificate gets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Names {
     None,
@@ -27,9 +28,9 @@ enum Names {
 #[derive(Debug)]
 pub(crate) struct Spec {
     pub(crate) name: &'static str,
-    /// What it is for, as messages say it.
+    /// Its description in messages.
     pub(crate) long_name: &'static str,
-    /// Its file below the folder of certificates, without an ending.
+    /// Its path in the certificate directory, without an extension.
     pub(crate) file: &'static str,
     /// The name of the authority that signs it; none for an authority.
     pub(crate) authority: Option<&'static str>,
@@ -51,7 +52,7 @@ const fn authority(
 }
 
 const BOTH: &[&[u8]] = &[SERVER_AUTH, CLIENT_AUTH];
-/// Whoever is in it may do all, as kubeadm's admin may.
+/// The group with full access, to which kubeadm's admin belongs.
 pub(crate) const ADMINS: &str = "kubeadm:cluster-admins";
 
 /// In the order in which `kubeadm init` makes them.
@@ -142,7 +143,7 @@ pub(crate) static ALL: [Spec; 10] = [
 ];
 
 /// # Panics
-/// For a name that there is not.
+/// If the name is unknown.
 pub(crate) fn spec(name: &str) -> &'static Spec {
     ALL.iter().find(|spec| spec.name == name).expect("a certificate's name")
 }
@@ -176,12 +177,12 @@ impl Spec {
         self.authority.is_none()
     }
 
-    /// Whose it is.
+    /// The subject's common name.
     fn common_name(&self, config: &Config) -> String {
         if self.common_name.is_empty() { config.node() } else { self.common_name.into() }
     }
 
-    /// Where it may be used.
+    /// The subject alternative names.
     pub(crate) fn hosts(&self, config: &Config) -> Hosts {
         let mut hosts = Hosts::default();
         let (node, address) = (config.node(), config.address());

@@ -1,4 +1,4 @@
-//! `kubeadm certs renew`: a certificate like the one there, of a new key and with new dates
+//! `kubeadm certs renew`: reissues an existing certificate with a new key and validity period
 //! (`phases/certs/renewal`).
 
 use apimachinery::yaml;
@@ -68,7 +68,7 @@ impl Renewable {
         }
     }
 
-    /// False where only its owner has the authority's key.
+    /// Renews the certificate. Returns false if its CA is external.
     pub(crate) fn renew(self, context: &Context, config: &Config) -> Outcome<bool> {
         let folder = config.certificates();
         let by = self.authority().file;
@@ -111,7 +111,7 @@ impl Renewable {
     }
 }
 
-/// Renews one and says so.
+/// Renews one certificate and prints the result.
 pub(crate) async fn renew(context: &Context, config: &Config, one: Renewable) -> Outcome {
     let long_name = one.long_name();
     if !one.exists(context, config) {

@@ -1,5 +1,5 @@
-//! Certificates of one more control plane: those that all share must be there, and the rest is made from them
-//! (`certs.SharedCertificateExists`, `certs.CreatePKIAssets`).
+//! The certificates of a joining control plane node. The shared ones must exist, and the rest are
+//! generated from them (`certs.SharedCertificateExists`, `certs.CreatePKIAssets`).
 
 use super::disk::{self, Authority};
 use super::make::{check_signer, new_leaf};
@@ -8,11 +8,12 @@ use crate::config::Config;
 use crate::context::Context;
 use crate::failure::{Failure, Outcome, While};
 
-/// Authorities by their files, as messages call them. The key of service accounts stands behind the first.
+/// Each CA's file and its name in messages. The service account key is checked after the first.
 const AUTHORITIES: [(&str, &str); 3] =
     [("ca", "CA"), ("front-proxy-ca", "front-proxy CA"), ("etcd/ca", "etcd CA")];
 
-/// Refuses a folder without the shared ones. An authority's key may be elsewhere, which is warned of.
+/// Fails if a shared certificate is missing. A missing CA key is only a warning, since the CA may
+/// be external.
 pub(crate) async fn check(context: &Context, config: &Config) -> Outcome {
     let folder = config.certificates();
     let mut faults: Vec<String> = Vec::new();
@@ -51,7 +52,7 @@ fn service_accounts(context: &Context, folder: &str) -> Outcome {
     Ok(())
 }
 
-/// Makes what is missing, and looks at what is there: a certificate of another machine does not do.
+/// Generates missing certificates and validates existing ones, rejecting those of another machine.
 pub(crate) async fn complete(context: &Context, config: &Config) -> Outcome {
     let folder = config.certificates();
     context.say(format!("[certs] Using certificateDir folder \"{folder}\"")).await?;
@@ -90,7 +91,7 @@ pub(crate) async fn complete(context: &Context, config: &Config) -> Outcome {
     make::service_accounts(context, config).await
 }
 
-/// A pair of files that the authority has signed.
+/// Loads a certificate and key, and checks that the CA signed the certificate.
 fn signed(
     context: &Context,
     config: &Config,
@@ -107,7 +108,7 @@ fn signed(
     Ok(certificate)
 }
 
-/// The same, for this machine.
+/// Like `signed`, and also checks that it is valid for this machine's names.
 fn look(context: &Context, config: &Config, spec: &Spec, authority: &pki::Certificate) -> Outcome {
     let certificate = signed(context, config, spec, authority)?;
     let invalid = format!("certificate {} is invalid", spec.file);

@@ -1,4 +1,4 @@
-//! What kubeadm refuses in a configuration (`apis/kubeadm/validation`), as far as the lab uses it.
+//! Validates the parts of a configuration that the lab uses (`apis/kubeadm/validation`).
 
 use core::net::IpAddr;
 
@@ -8,7 +8,7 @@ use super::{Config, text};
 use crate::copy_certs;
 use crate::failure::Outcome;
 
-/// The service network's address of the cluster's DNS.
+/// The index of the cluster DNS address in the service subnet.
 pub(super) const DNS_NUMBER: u32 = 10;
 const MINOR_MIN: u64 = 36;
 
@@ -43,14 +43,14 @@ fn is_subdomain(name: &str) -> bool {
     name.split('.').all(fits)
 }
 
-/// An address, and how many bits of it are the network's.
+/// Parses a CIDR into address and prefix length.
 fn network(text: &str) -> Option<(IpAddr, u32)> {
     let (address, bits) = text.split_once('/')?;
     let (address, bits): (IpAddr, u32) = (address.parse().ok()?, bits.parse().ok()?);
     (bits <= if address.is_ipv4() { 32 } else { 128 }).then_some((address, bits))
 }
 
-/// The address of that number in a network.
+/// The address at this index in a subnet.
 pub(super) fn address_in(subnet: &str, number: u32) -> Option<String> {
     Some(match network(subnet)? {
         (IpAddr::V4(address), bits) => {
@@ -88,7 +88,7 @@ pub(super) fn version(wanted: &str) -> Result<Option<String>, String> {
     }
 }
 
-/// Errors of fields, as `field.ErrorList` tells them.
+/// Field errors, formatted like `field.ErrorList`.
 #[derive(Default)]
 pub(crate) struct Faults(Vec<String>);
 
@@ -98,7 +98,7 @@ impl Faults {
         self.0.push(format!("{field}: Invalid value: {value}: {}", why.as_ref()));
     }
 
-    /// The key of shared certificates, if there is one.
+    /// Validates the certificate key, if one is set.
     pub(crate) fn certificate_key(&mut self, field: &str, key: &Value) {
         let key = text(key);
         if let Some(why) = copy_certs::fault(&key).filter(|_| !key.is_empty()) {

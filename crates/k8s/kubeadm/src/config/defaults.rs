@@ -1,4 +1,4 @@
-//! What holds where nobody has said anything else (`apis/kubeadm/v1beta4/defaults.go`, `componentconfigs`).
+//! Configuration defaults (`apis/kubeadm/v1beta4/defaults.go`, `componentconfigs`).
 
 use apimachinery::{Value, yaml};
 use serde_json::json;
@@ -37,7 +37,7 @@ fn registration(name: &str) -> Value {
     })
 }
 
-/// What a token is for, unless it says so itself.
+/// The defaults of a bootstrap token.
 pub(crate) fn token() -> Value {
     json!({
         "groups": [BOOTSTRAP_GROUP],
@@ -123,7 +123,7 @@ impl Config {
         }
     }
 
-    /// Puts the configurations of kubelet and kube-proxy around what the user has said of them.
+    /// Merges the user's kubelet and kube-proxy settings over their defaults.
     pub(super) fn fill_components(&mut self) {
         let known = "a configuration in this program is YAML";
         let mut kubelet = yaml::read(KUBELET).expect(known);
@@ -139,7 +139,7 @@ impl Config {
         self.proxy = proxy;
     }
 
-    /// The taints of a control plane's node, unless others were wished for.
+    /// Adds the control plane taint unless the user has set taints.
     pub(super) fn fill_taints(&mut self) {
         let taints = &mut self.init["nodeRegistration"]["taints"];
         if taints.is_null() {

@@ -1,4 +1,4 @@
-//! A configuration from flags, from a file, or from the cluster that it made (`util/config`).
+//! Loads a configuration from flags, a file or a running cluster (`util/config`).
 
 use apimachinery::yaml::Documents;
 use apimachinery::{Value, yaml};
@@ -9,7 +9,7 @@ use crate::context::Context;
 use crate::failure::Outcome;
 
 const GROUP: &str = "kubeadm.k8s.io/";
-/// Versions that were, and the last kubeadm that knew them.
+/// Removed API versions, each with the last kubeadm release that supported it.
 const OLD: [(&str, &str); 6] = [
     ("v1alpha1", "v1.11"),
     ("v1alpha2", "v1.12"),
@@ -18,7 +18,7 @@ const OLD: [(&str, &str); 6] = [
     ("v1beta2", "v1.22"),
     ("v1beta3", "v1.36"),
 ];
-/// Flags that may stand beside `--config`.
+/// Flags that may be combined with `--config`.
 const BESIDE: [&str; 14] = [
     "config",
     "ignore-preflight-errors",
@@ -36,7 +36,7 @@ const BESIDE: [&str; 14] = [
     "yes",
 ];
 
-/// The address of a machine whose name leads to none.
+/// The address used if the host name does not resolve.
 const NOWHERE: &str = "0.0.0.0";
 
 /// The document of a kind.
@@ -58,7 +58,7 @@ pub(crate) async fn documents(context: &Context, path: &str) -> Outcome<Vec<Valu
         })?;
         let (version, kind) = (text(&document["apiVersion"]), text(&document["kind"]));
         if !version.contains('/') || kind.is_empty() {
-            // Go writes a group, a slash and a version, be there a group or not.
+            // Go prints `group/version` even if the group is empty.
             let slash = if version.contains('/') { "" } else { "/" };
             return Err(format!(
                 "invalid configuration for GroupVersionKind {slash}{version}, Kind={kind}: kind \
@@ -85,7 +85,7 @@ pub(crate) async fn documents(context: &Context, path: &str) -> Outcome<Vec<Valu
     Ok(all)
 }
 
-/// Warns of what is unknown in a document and refuses what is wrong.
+/// Warns about unknown fields in a document and rejects invalid ones.
 async fn look(context: &Context, document: &Value) -> Outcome {
     let (api_version, kind) = (text(&document["apiVersion"]), text(&document["kind"]));
     let (group, version) = api_version.split_once('/').unwrap_or_default();
@@ -139,7 +139,7 @@ async fn look(context: &Context, document: &Value) -> Outcome {
     Ok(())
 }
 
-/// The pattern as Go quotes it.
+/// The error for a malformed token, with the pattern as Go quotes it.
 pub(crate) fn not_a_token(token: &str) -> String {
     let token = golang::quote::quote(token.as_bytes());
     format!(
@@ -148,7 +148,7 @@ pub(crate) fn not_a_token(token: &str) -> String {
     )
 }
 
-/// Refuses flags beside `--config` that a file says itself.
+/// Rejects flags that cannot be combined with `--config`.
 pub(crate) fn check_mixed(context: &Context) -> Outcome {
     if !context.flags.changed("config") {
         return Ok(());
@@ -163,14 +163,14 @@ pub(crate) fn check_mixed(context: &Context) -> Outcome {
     }
 }
 
-/// The machine's own address, as its name leads to it.
+/// The address that the machine's host name resolves to.
 pub(crate) fn own_address(context: &Context) -> String {
     let own = context.process.kernel.resolve(&context.process.host_name());
     own.unwrap_or_else(|| NOWHERE.into())
 }
 
 impl Config {
-    /// What the flags or the file of `--config` say.
+    /// Loads the configuration from the flags or the `--config` file.
     pub(crate) async fn load(context: &Context) -> Outcome<Config> {
         check_mixed(context)?;
         let mut config = Config::plain();
@@ -268,7 +268,7 @@ impl Config {
         Ok(())
     }
 
-    /// What the machine has to say: its name and address, a token by chance, the version; then all is checked.
+    /// Fills in dynamic defaults (node name, address, a random token, the version), then validates.
     fn settle(&mut self, context: &Context) -> Outcome {
         let tokens = self.init["bootstrapTokens"].as_array_mut().into_iter().flatten();
         for token in tokens.filter(|token| text(&token["token"]).is_empty()) {
@@ -343,7 +343,7 @@ impl Config {
     }
 }
 
-/// `abcdef.0123456789abcdef`, by chance.
+/// A random bootstrap token of the form `abcdef.0123456789abcdef`.
 pub(crate) fn random_token(context: &Context) -> String {
     const LETTERS: &[u8; 36] = b"0123456789abcdefghijklmnopqrstuvwxyz";
     let letter = |byte: u8| char::from(LETTERS[usize::from(byte) % LETTERS.len()]);

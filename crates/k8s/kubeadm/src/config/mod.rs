@@ -1,8 +1,8 @@
-//! kubeadm's configuration, `kubeadm.k8s.io/v1beta4`: what flags or a file say, with the defaults for all else.
+//! kubeadm's configuration, `kubeadm.k8s.io/v1beta4`, from flags or a file, plus defaults.
 //!
-//! It stays the JSON tree that it is written as, so that `kubeadm-config` and `kubeadm config print` show it as it is
-//! used. [`load`] reads files, [`check`] is what kubeadm refuses, [`defaults`] has what nobody said. Left out: patches,
-//! feature gates, an etcd elsewhere, and two families of addresses.
+//! It stays a JSON tree, so that `kubeadm-config` and `kubeadm config print` show exactly the
+//! values in use. [`load`] reads files, [`check`] validates, and [`defaults`] has the defaults.
+//! Left out: patches, feature gates, external etcd, and dual stack.
 
 mod check;
 mod defaults;
@@ -20,22 +20,22 @@ pub(crate) const VERSION: &str = "v1.37.2";
 pub(crate) const ETCD_TAG: &str = "3.7.4-0";
 pub(crate) const COREDNS_TAG: &str = "v1.14.6";
 pub(crate) const PAUSE_TAG: &str = "3.10.2";
-/// Who has the tokens that nodes join with.
+/// The group of bootstrap token users.
 pub(crate) const BOOTSTRAP_GROUP: &str = "system:bootstrappers:kubeadm:default-node-token";
 
-/// All that a control plane is made from.
+/// The complete configuration of a control plane node.
 #[derive(Clone, Debug)]
 pub(crate) struct Config {
     /// `InitConfiguration`: this node.
     pub(crate) init: Value,
-    /// `ClusterConfiguration`: what all share.
+    /// `ClusterConfiguration`: shared by all nodes.
     pub(crate) cluster: Value,
     pub(crate) kubelet: Value,
     pub(crate) proxy: Value,
     /// The kubelet's configuration is the user's own.
     pub(crate) has_own_kubelet: bool,
     pub(crate) has_own_proxy: bool,
-    /// Whom a new member of etcd finds there, by name and peer URL; none begins a cluster of its own.
+    /// The names and peer URLs for etcd's initial cluster. Empty to start a new cluster.
     pub(crate) initial_cluster: Vec<(String, String)>,
 }
 
@@ -61,7 +61,7 @@ impl Config {
         text(&self.init["nodeRegistration"]["name"])
     }
 
-    /// Where this node's API server is.
+    /// The advertise address of this node's API server.
     pub(crate) fn address(&self) -> String {
         text(&self.init["localAPIEndpoint"]["advertiseAddress"])
     }
@@ -75,7 +75,7 @@ impl Config {
         format!("https://{}:{}", self.address(), self.port())
     }
 
-    /// The URL at which everybody reaches the control plane.
+    /// The URL of the control plane endpoint.
     pub(crate) fn server(&self) -> String {
         match text(&self.cluster["controlPlaneEndpoint"]) {
             endpoint if endpoint.is_empty() => self.local_server(),
@@ -108,12 +108,12 @@ impl Config {
         text(&self.cluster["networking"][field])
     }
 
-    /// The service network's address of that number, such as 10 for the DNS.
+    /// The address at this index in the service subnet, such as 10 for DNS.
     pub(crate) fn service_address(&self, number: u32) -> String {
         check::address_in(&self.network("serviceSubnet"), number).unwrap_or_default()
     }
 
-    /// Of a program of the control plane, by its name in the registry.
+    /// The image of a control plane component.
     pub(crate) fn image(&self, name: &str) -> String {
         let repository = text(&self.cluster["imageRepository"]);
         let own = match name {
@@ -133,7 +133,7 @@ impl Config {
             _ => &version,
         };
         let repository = own_text("imageRepository", &repository);
-        // It has a folder of its own in Kubernetes' registry.
+        // CoreDNS has its own subpath in the Kubernetes registry.
         let folder =
             if name == "coredns" && repository == defaults::REGISTRY { "/coredns" } else { "" };
         format!("{repository}{folder}/{name}:{}", own_text("imageTag", tag))
@@ -149,19 +149,19 @@ impl Config {
         names.into_iter().map(|name| self.image(name)).collect()
     }
 
-    /// Tokens that nodes can join with, each as it is typed.
+    /// The bootstrap tokens, as strings.
     pub(crate) fn tokens(&self) -> Vec<String> {
         let tokens = self.init["bootstrapTokens"].as_array().into_iter().flatten();
         tokens.map(|token| text(&token["token"])).collect()
     }
 
-    /// How long something may take, in microseconds.
+    /// A configured timeout, in microseconds.
     pub(crate) fn timeout_us(&self, field: &str) -> u64 {
         let ns = golang::duration::parse_ns(&text(&self.init["timeouts"][field])).unwrap_or(0);
         u64::try_from(ns / 1_000).unwrap_or(0)
     }
 
-    /// What `kubeadm-config` keeps.
+    /// The YAML stored in `kubeadm-config`.
     pub(crate) fn cluster_yaml(&self) -> String {
         yaml::write(&self.cluster)
     }
@@ -179,7 +179,8 @@ pub(crate) fn merge(into: &mut Value, more: &Value) {
     }
 }
 
-/// Leaves out what Go leaves out when it writes a configuration: empty texts, lists and objects of no pointers.
+/// Emulates Go's `omitempty`: drops nulls, empty strings and empty lists, except the fields in
+/// `kept`.
 fn without_empty(value: &mut Value, kept: &[&str]) {
     let Value::Object(fields) = value else { return };
     let is_empty = |value: &Value| match value {

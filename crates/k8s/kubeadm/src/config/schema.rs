@@ -1,15 +1,15 @@
-//! Which fields a configuration has, to warn of those that it has not and to refuse values of another type. It mirrors
-//! what Go's strict decoder says (`util/config/strict`). Configurations of the kubelet and of kube-proxy are not looked
-//! at.
+//! The configuration schema, used to warn about unknown fields and reject wrong types with the
+//! messages of Go's strict decoder (`util/config/strict`). Kubelet and kube-proxy configurations
+//! are not checked.
 
 use apimachinery::{Value, json::sorted};
 
-/// A value, with the name that Go has for it.
+/// A field's type, with its Go name.
 pub(super) enum Type {
     Text,
     Flag,
     Number,
-    /// Whatever Kubernetes' own objects have there.
+    /// A Kubernetes API type, which is not checked.
     Other,
     List(&'static str, &'static Type),
     Object(&'static str, Fields),
@@ -186,7 +186,7 @@ const JOIN: Fields = &[
     ("timeouts", TIMEOUTS),
 ];
 
-/// The fields of a kind; none for one that is not looked at.
+/// The fields of a kind; `None` if it is not checked.
 pub(super) fn of(kind: &str) -> Option<Fields> {
     match kind {
         "ClusterConfiguration" => Some(CLUSTER),
@@ -196,10 +196,10 @@ pub(super) fn of(kind: &str) -> Option<Fields> {
     }
 }
 
-/// The paths of fields that there are not.
+/// The paths of unknown fields.
 ///
 /// # Errors
-/// Go's text for a value of another type.
+/// Go's message for a value of the wrong type.
 pub(super) fn unknown(kind: &str, value: &Value, fields: Fields) -> Result<Vec<String>, String> {
     let mut found = Vec::new();
     look(kind, "", value, &Object("", fields), &mut found)?;
@@ -246,7 +246,7 @@ fn look(
         (Value::Array(_), _) => "array",
         (Value::Object(_), _) => "object",
     };
-    // Go names fields alone, not which item of a list they are in.
+    // Go's error omits list indexes.
     let path: String =
         path.split('[').map(|part| part.split(']').next_back().unwrap_or("")).collect();
     Err(format!("json: cannot unmarshal {is} into Go struct field {kind}.{path} of type {name}"))

@@ -1,4 +1,4 @@
-//! Phases that wait for the new API server and write what the cluster keeps of itself.
+//! The phases that wait for the new API server and create the cluster's initial objects.
 
 use apimachinery::{Value, yaml};
 use client_go::meta;
@@ -18,7 +18,7 @@ const LABELS: [&str; 2] = [
     "node.kubernetes.io/exclude-from-external-load-balancers",
 ];
 
-/// The admin, who may do all once a binding says so. The super-admin makes it where the admin may not yet.
+/// A client for the admin. Creates the admin's ClusterRoleBinding, as the super-admin if necessary.
 async fn admin(init: &Init) -> Outcome<Client> {
     let context = &init.context;
     if init.is_dry() {
@@ -175,7 +175,7 @@ pub(super) async fn tokens(init: &Init) -> Outcome {
     for token in all {
         let secret = objects::token_secret(token, context.now_s());
         if init.is_dry() {
-            // It looks first, which nobody sees otherwise.
+            // Upstream reads it first, which is only visible in a dry run.
             let _ = admin.object("Secret", "kube-system", meta(&secret, "name")).await;
         }
         admin.put(&secret).await.while_doing("error updating or creating token")?;
@@ -223,7 +223,7 @@ pub(super) async fn tokens(init: &Init) -> Outcome {
     rules.while_doing("error creating clusterinfo RBAC rules")
 }
 
-/// Puts an add-on into the cluster, or only prints it.
+/// Applies an add-on, or only prints its manifest.
 async fn addon(init: &Init, name: &str, manifest: &str) -> Outcome {
     let context = &init.context;
     if context.flags.bool("print-manifest") {
@@ -231,7 +231,7 @@ async fn addon(init: &Init, name: &str, manifest: &str) -> Outcome {
     }
     let admin = admin(init).await?;
     for mut object in objects::documents(manifest) {
-        // An update needs one, a creation must have none.
+        // An object to be created must have no `resourceVersion`.
         if let Some(fields) = object["metadata"].as_object_mut() {
             fields.remove("resourceVersion");
         }
@@ -248,7 +248,7 @@ async fn addon(init: &Init, name: &str, manifest: &str) -> Outcome {
 
 pub(super) async fn coredns(init: &Init) -> Outcome {
     if init.is_dry() && !init.context.flags.bool("print-manifest") {
-        // It looks for one that may be there, which nobody sees otherwise.
+        // Upstream checks for an existing installation, which is only visible in a dry run.
         let client = admin(init).await?;
         let _ = client.get(&path("apps/v1", "Deployment", "kube-system", "")).await;
         let _ = client.object("ConfigMap", "kube-system", "coredns").await;
@@ -260,8 +260,8 @@ pub(super) async fn kube_proxy(init: &Init) -> Outcome {
     addon(init, "kube-proxy", &objects::kube_proxy(&init.config)).await
 }
 
-/// The command with which a node joins, over two lines or more (`cmd/util/join.go`). One of the control plane has the
-/// key of the certificates, which may be empty.
+/// The multi-line `kubeadm join` command (`cmd/util/join.go`). Passing a `certificate_key`, which
+/// may be empty, gives the command for a control plane node.
 pub(crate) fn join_command(
     context: &Context,
     kubeconfig: &str,
@@ -284,7 +284,7 @@ pub(crate) fn join_command(
     ))
 }
 
-/// What a joining node knows an authority by: `sha256:` and the digest of its public key.
+/// The CA pin for joining nodes: `sha256:` and the digest of the CA's public key.
 pub(crate) fn authority_hash(authority: &pki::Certificate) -> String {
     let digest = Sha256::digest(authority.public_key.to_der());
     let digits: String = digest.iter().map(|byte| format!("{byte:02x}")).collect();

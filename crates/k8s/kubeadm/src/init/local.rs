@@ -43,7 +43,7 @@ pub(super) async fn kubeconfig(init: &Init, file: &str) -> Outcome {
     Ok(())
 }
 
-/// Makes etcd's folder of data, which is nobody else's business.
+/// Creates etcd's data directory with mode 0700.
 pub(crate) fn data_dir(context: &Context, config: &Config) -> Outcome {
     let data_dir = config.data_dir();
     match context.exists(&data_dir) {
@@ -92,7 +92,7 @@ pub(super) async fn kubelet_start(init: &Init) -> Outcome {
     kubelet::start(&init.context).await
 }
 
-/// Once the kubelet has a certificate that it renews itself, its kubeconfig names that one.
+/// Points the kubelet's kubeconfig at its rotatable client certificate, once that exists.
 pub(super) async fn kubelet_rotation(init: &Init) -> Outcome {
     let context = &init.context;
     let own = config::arguments(&init.config.init["nodeRegistration"]["kubeletExtraArgs"]);

@@ -1,7 +1,9 @@
-//! `kubeadm init`: a control plane in phases, each of which is a command of its own (`cmd/init.go`, `cmd/phases/init`).
+//! `kubeadm init`: creates a control plane in phases, each also available as a subcommand
+//! (`cmd/init.go`, `cmd/phases/init`).
 //!
-//! [`phases`] is the table of them; [`local`] has those that write files and start the kubelet, [`cluster`] those that
-//! talk to the new API server. With `--dry-run` files go into a folder of their own. Left out: patches and feature gates.
+//! [`phases`] lists them; [`local`] has those that write files and start the kubelet, [`cluster`]
+//! those that talk to the new API server. With `--dry-run`, files go to a temporary directory. Left
+//! out: patches and feature gates.
 
 mod cluster;
 mod local;
@@ -24,15 +26,15 @@ use crate::dry_run;
 use crate::failure::Outcome;
 use crate::workflow::{self, Phase};
 
-/// What all phases share.
+/// The state shared by all phases.
 pub(crate) struct Init {
     pub(crate) context: Rc<Context>,
     pub(crate) config: Config,
-    /// The certificates of its authority are made elsewhere.
+    /// The CA is external.
     is_external: bool,
-    /// With which the shared certificates are encrypted; empty as long as there is none.
+    /// The key that encrypts the shared certificates; empty until there is one.
     certificate_key: RefCell<String>,
-    /// Where files go that are only to be looked at.
+    /// The output directory of a dry run.
     dry_folder: Option<String>,
 }
 
@@ -59,12 +61,12 @@ impl Init {
         self.dry_folder.is_some()
     }
 
-    /// That folder, or the one where such files belong.
+    /// The dry-run directory if there is one, otherwise `own`.
     fn folder(&self, own: &str) -> String {
         self.dry_folder.clone().unwrap_or_else(|| own.into())
     }
 
-    /// The configuration for whoever reads and writes certificates.
+    /// The configuration, with the certificate directory redirected in a dry run.
     fn with_certificates(&self) -> Cow<'_, Config> {
         let Some(folder) = &self.dry_folder else { return Cow::Borrowed(&self.config) };
         let mut config = self.config.clone();
@@ -108,7 +110,7 @@ impl Init {
     }
 }
 
-/// All phases.
+/// Runs all phases.
 pub(crate) async fn init(context: Rc<Context>) -> Outcome {
     let mut init = Init::new(context.clone()).await?;
     context.say(format!("[init] Using Kubernetes version: {}", init.config.version())).await?;
@@ -123,7 +125,7 @@ pub(crate) async fn init(context: Rc<Context>) -> Outcome {
     workflow::run(PHASES, "", &init, &skipped).await
 }
 
-/// One phase, or all below it. `above` is the full name of what it belongs to, with a slash.
+/// Runs one phase and its subphases. `above` is its parent's full name with a trailing slash.
 pub(crate) async fn phase(
     context: Rc<Context>,
     phase: &'static Phase<Init>,

@@ -1,7 +1,7 @@
-//! What must hold before anything is changed (`preflight/checks.go`).
+//! Preflight checks (`preflight/checks.go`).
 //!
-//! Left out: checks of processors, memory, swap, the container runtime and the kernel, which the lab's machines have no
-//! trouble with.
+//! Left out: checks of CPUs, memory, swap, the container runtime and the kernel, which the lab's
+//! machines would always pass.
 
 use posix::User;
 
@@ -12,7 +12,7 @@ use crate::failure::Outcome;
 use crate::kubelet;
 use crate::manifests::{API_SERVER, CONTROLLER_MANAGER, ETCD, SCHEDULER};
 
-/// Names of checks whose errors are warnings, in small letters.
+/// The lower-case names of the checks whose errors are only warnings.
 pub(crate) fn ignored(context: &Context, config: &Config) -> Outcome<Vec<String>> {
     let mut names = context.flags.slice("ignore-preflight-errors");
     names.extend(texts(&config.init["nodeRegistration"]["ignorePreflightErrors"]));
@@ -28,7 +28,7 @@ pub(crate) fn ignored(context: &Context, config: &Config) -> Outcome<Vec<String>
     Ok(names)
 }
 
-/// Checks as they are made: warnings are told at once, errors at the end.
+/// Running checks. Warnings are printed immediately, errors at the end.
 pub(crate) struct Checks<'c> {
     context: &'c Context,
     ignored: Vec<String>,
@@ -99,7 +99,7 @@ impl<'c> Checks<'c> {
         Ok(())
     }
 
-    /// What a control plane needs; the first one is a node that nobody has looked at yet.
+    /// The checks for a control plane node. For the first one they include the general node checks.
     pub(crate) async fn control_plane(&mut self, config: &Config, is_first: bool) -> Outcome {
         for port in [config.port(), 10_259, 10_257] {
             self.port(port).await?;
@@ -117,7 +117,7 @@ impl<'c> Checks<'c> {
         self.end().await
     }
 
-    /// What every node needs.
+    /// The checks for every node.
     pub(crate) async fn node(&mut self, node: &str) -> Outcome {
         if self.context.process.kernel.resolve(node).is_none() {
             let text = format!("hostname \"{node}\" could not be reached");

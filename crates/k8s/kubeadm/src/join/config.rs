@@ -1,4 +1,4 @@
-//! `JoinConfiguration`: what flags or a file say of the way into a cluster.
+//! Loads and validates the `JoinConfiguration`.
 
 use apimachinery::Value;
 use serde_json::json;
@@ -24,7 +24,7 @@ pub(super) async fn load(context: &Context) -> Outcome<Value> {
     if flags.changed("patches") {
         return Err(Failure::absent("--patches"));
     }
-    // A phase that cannot be told where the cluster is knows it from the admin.
+    // Phases without discovery flags find the cluster through `admin.conf`.
     let of_admin = flags.find("discovery-file").is_none();
     if of_admin && !context.exists(ADMIN) {
         return Err(format!(
@@ -104,7 +104,7 @@ pub(super) async fn load(context: &Context) -> Outcome<Value> {
     Ok(join)
 }
 
-/// What holds for a control plane that says nothing else.
+/// Fills in the defaults for a control plane node.
 fn settle(context: &Context, join: &mut Value) {
     let endpoint = &mut join["controlPlane"]["localAPIEndpoint"];
     if text(&endpoint["advertiseAddress"]).is_empty() {

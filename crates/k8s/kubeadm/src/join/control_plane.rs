@@ -1,4 +1,4 @@
-//! One more control plane: the phases that a worker's join has not (`phases/join/controlplaneprepare.go`,
+//! The join phases that only a control plane node runs (`phases/join/controlplaneprepare.go`,
 //! `controlplanejoin.go`, `waitcontrolplane.go`).
 
 use super::{Join, text};
@@ -12,15 +12,15 @@ use crate::init::{Checks, data_dir, mark, pulling};
 use crate::manifests::{self, CONTROL_PLANE, ETCD};
 use crate::{copy_certs, dry_run, kubeconfig};
 
-/// Those that the kubelet does not get by itself.
+/// The kubeconfigs to write. The kubelet obtains its own.
 const KUBECONFIGS: [&str; 3] = ["admin.conf", "controller-manager.conf", "scheduler.conf"];
 
-/// With which the shared certificates can be fetched; empty if they were copied by hand.
+/// The key for downloading the shared certificates; empty if they were copied manually.
 fn certificate_key(join: &Join) -> String {
     text(&join.join["controlPlane"]["certificateKey"])
 }
 
-/// Whether the cluster can have one more, and this machine can be it.
+/// Checks that the cluster can take another control plane node, and that this machine can be one.
 pub(super) async fn preflight(join: &Join, config: &Config, checks: &mut Checks<'_>) -> Outcome {
     let context = &join.context;
     if let Err(why) = is_ready(join, config).await {
@@ -97,7 +97,7 @@ pub(super) async fn kubeconfigs(join: &Join) -> Outcome {
     Ok(())
 }
 
-/// All programs but etcd, which needs the others' consent.
+/// Writes all manifests except etcd's, whose member must be added first.
 pub(super) async fn manifests(join: &Join) -> Outcome {
     if !join.is_control_plane() {
         return Ok(());
@@ -127,7 +127,7 @@ pub(super) async fn check_etcd(join: &Join) -> Outcome {
     etcd.check().await.while_doing("etcd cluster is not healthy")
 }
 
-/// Makes this machine's etcd a member: a learner first, which has a vote once it knows all.
+/// Adds this machine's etcd as a learner, and promotes it once it has caught up.
 pub(super) async fn join_etcd(join: &Join) -> Outcome {
     if !join.is_control_plane() {
         return Ok(());
@@ -163,7 +163,7 @@ pub(super) async fn join_etcd(join: &Join) -> Outcome {
     etcd.check().await.map_err(late).while_doing(what)
 }
 
-/// Says what the node is now.
+/// Labels and taints the node as a control plane node.
 pub(super) async fn mark_this(join: &Join) -> Outcome {
     if !join.is_control_plane() {
         return Ok(());
@@ -178,7 +178,7 @@ pub(super) async fn mark_this(join: &Join) -> Outcome {
     marked.while_doing("error applying control-plane label and taints")
 }
 
-/// Until this machine's own programs answer.
+/// Waits until this machine's control plane components are healthy.
 pub(super) async fn wait(join: &Join) -> Outcome {
     if !join.is_control_plane() || join.is_dry() {
         return Ok(());

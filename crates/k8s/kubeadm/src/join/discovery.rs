@@ -1,7 +1,8 @@
-//! How a new node finds a cluster that it can trust: with a token `cluster-info` says whose it is, and the digest of its
-//! authority's key that it is the right one (`discovery/token`); a kubeconfig says both itself (`discovery/file`).
+//! How a new node finds and authenticates the cluster. Token discovery verifies the signature of
+//! `cluster-info` and pins the CA's public key hash (`discovery/token`). File discovery takes the
+//! server and CA from a kubeconfig (`discovery/file`).
 //!
-//! The controller manager signs `cluster-info` for each token, a moment after that was made.
+//! The controller manager signs `cluster-info` for each token shortly after the token is created.
 
 use apimachinery::{Value, yaml};
 use client_go::jws;
@@ -23,7 +24,7 @@ const NO_CREDENTIALS: &str = "could not find authentication credentials for the 
                               discovery, a discovery file with embedded authentication credentials or a discovery file \
                               without authentication credentials but with the TLSBootstrapToken flag";
 
-/// The kubeconfig with which the node asks for all else. Somebody may have given it the admin's.
+/// The kubeconfig for the rest of the join. A control plane node uses `admin.conf` if it exists.
 pub(super) async fn kubeconfig(context: &Context, join: &Value, is_dry: bool) -> Outcome<Value> {
     if !join["controlPlane"].is_null() && context.exists(ADMIN) {
         return kubeconfig::read(context, ADMIN).while_doing(&format!("Error loading {ADMIN}"));
@@ -34,7 +35,7 @@ pub(super) async fn kubeconfig(context: &Context, join: &Value, is_dry: bool) ->
     }
 }
 
-/// How long a server may take to tell of itself: in text, and in microseconds.
+/// The discovery timeout, as text and in microseconds.
 fn patience(join: &Value) -> (String, u64) {
     let limit = text(&join["timeouts"]["discovery"]);
     let limit_ns = golang::duration::parse_ns(&limit).unwrap_or(0);
@@ -47,7 +48,7 @@ fn named<'v>(list: &'v Value, name: &Value) -> &'v Value {
     items.find(|item| item["name"] == *name).unwrap_or(&Value::Null)
 }
 
-/// What a user proves who he is with, and no file's name.
+/// A user's credentials, with referenced files embedded.
 fn credentials(context: &Context, user: &Value) -> Outcome<Value> {
     let mut found = json!({});
     for field in ["client-certificate", "client-key"] {
@@ -64,8 +65,8 @@ fn credentials(context: &Context, user: &Value) -> Outcome<Value> {
     Ok(found)
 }
 
-/// A kubeconfig that somebody has brought along, such as the one in `cluster-info`. Its server must be the one that it
-/// says it is.
+/// File discovery, from a kubeconfig such as the one in `cluster-info`. The server's certificate
+/// must verify.
 async fn of_file(context: &Context, join: &Value, path: &str) -> Outcome<Value> {
     let given = kubeconfig::read(context, path).while_doing(FOUND)?;
     let current = &named(&given["contexts"], &given["current-context"])["context"];
@@ -74,7 +75,7 @@ async fn of_file(context: &Context, join: &Value, path: &str) -> Outcome<Value> 
         let why = "the provided kubeconfig file must have at least one Cluster defined";
         return Err(format!("{FOUND}: {why}").into());
     }
-    // One without a name is the cluster that is meant.
+    // An unnamed cluster takes precedence.
     let cluster = match &named(clusters, &"".into())["cluster"] {
         Value::Null => &named(clusters, &current["cluster"])["cluster"],
         nameless => nameless,
@@ -91,7 +92,7 @@ async fn of_file(context: &Context, join: &Value, path: &str) -> Outcome<Value> 
     let own = trusted.clone().unwrap_or_default();
     let mut asking = kubeconfig::document(&server, &own, "it", "it", user.clone());
     if trusted.is_none() {
-        // Then it is for the system's authorities to say.
+        // Fall back to the system's CAs.
         asking["clusters"][0]["cluster"] = json!({ "server": server });
     }
     let client = Client::of_document(context, &asking).while_doing(FOUND)?;
@@ -137,7 +138,7 @@ async fn of_file(context: &Context, join: &Value, path: &str) -> Outcome<Value> 
     Ok(kubeconfig::document(&server, &trusted, "kubernetes", &name, user))
 }
 
-/// Asks the server for `cluster-info`, which everybody may read, and checks whose it is.
+/// Token discovery: fetches the public `cluster-info` and verifies it.
 async fn discover(context: &Context, join: &Value, is_dry: bool) -> Outcome<Value> {
     let token = &join["discovery"]["bootstrapToken"];
     let url = format!("https://{}", text(&token["apiServerEndpoint"]));
@@ -193,7 +194,7 @@ async fn discover(context: &Context, join: &Value, is_dry: bool) -> Outcome<Valu
     Ok(kubeconfig::document(&server, &trusted, "kubernetes", &name, user))
 }
 
-/// Refuses what is no digest.
+/// Rejects malformed CA hashes.
 fn check_pins(pins: &[String]) -> Outcome {
     for pin in pins {
         let Some((kind, digits)) = pin.split_once(':') else {

@@ -1,10 +1,10 @@
-//! `kubeadm join`: a machine becomes a node of a cluster, or one more control plane (`cmd/join.go`), in phases each of
-//! which is a command of its own.
+//! `kubeadm join`: adds a worker or control plane node (`cmd/join.go`) in phases, each also
+//! available as a subcommand.
 //!
-//! It finds the cluster ([`discovery`]), takes over what all nodes share, and starts the kubelet ([`node`]), which asks
-//! for a certificate of its own with a token (TLS bootstrap) and writes `kubelet.conf`. [`control_plane`] has what a
-//! worker does not need, [`phases`] the table of all. With `--dry-run` the cluster is only read, and files go into a
-//! folder of their own. Left out: patches.
+//! It finds the cluster ([`discovery`]), fetches the shared configuration, and starts the kubelet
+//! ([`node`]), which requests a certificate with a token (TLS bootstrap) and writes `kubelet.conf`.
+//! [`control_plane`] has the phases that workers skip, and [`phases`] lists all of them. With
+//! `--dry-run` the cluster is only read, and files go to a temporary directory. Left out: patches.
 
 mod config;
 mod control_plane;
@@ -58,14 +58,14 @@ fn text(value: &Value) -> String {
     value.as_str().unwrap_or_default().into()
 }
 
-/// What all phases share. What the cluster says is asked for by the first that needs it.
+/// The state shared by all phases. Data from the cluster is fetched on first use.
 pub(crate) struct Join {
     context: Rc<Context>,
     /// `JoinConfiguration`.
     join: Value,
-    /// Where files go that are only to be looked at.
+    /// The output directory of a dry run.
     dry_folder: Option<String>,
-    /// With what the node asks before it has a certificate.
+    /// The bootstrap kubeconfig from discovery.
     kubeconfig: RefCell<Option<Value>>,
     config: RefCell<Option<Config>>,
 }
@@ -92,7 +92,7 @@ impl Join {
         self.dry_folder.is_some()
     }
 
-    /// That folder, or the one where such files belong.
+    /// The dry-run directory if there is one, otherwise `own`.
     fn folder(&self, own: &str) -> String {
         self.dry_folder.clone().unwrap_or_else(|| own.into())
     }
@@ -114,19 +114,19 @@ impl Join {
         Ok(found)
     }
 
-    /// The cluster as the node sees it before it has a certificate.
+    /// A client with the bootstrap credentials.
     async fn client(&self) -> Outcome<Client> {
         let client = Client::of_document(&self.context, &self.kubeconfig().await?)?;
         Ok(client.telling_if(&self.context, self.is_dry()))
     }
 
-    /// The cluster as its admin sees it.
+    /// A client with the admin's credentials.
     fn admin(&self) -> Outcome<Client> {
         let what = "couldn't create Kubernetes client";
         Client::of_file(&self.context, ADMIN).while_doing(what)
     }
 
-    /// What the cluster's nodes share, for this one.
+    /// The cluster's configuration, adapted to this node.
     async fn config(&self) -> Outcome<Config> {
         let known = self.config.borrow().clone();
         if let Some(known) = known {
@@ -165,7 +165,7 @@ impl Join {
         Ok(config)
     }
 
-    /// The same for whoever reads and writes certificates.
+    /// The configuration, with the certificate directory redirected in a dry run.
     async fn with_certificates(&self) -> Outcome<Config> {
         let mut config = self.config().await?;
         if let Some(folder) = &self.dry_folder {
@@ -175,7 +175,7 @@ impl Join {
     }
 }
 
-/// All phases.
+/// Runs all phases.
 pub(crate) async fn join(context: Rc<Context>) -> Outcome {
     let join = Join::new(context.clone()).await?;
     let mut skipped = context.flags.slice("skip-phases");
@@ -188,7 +188,7 @@ pub(crate) async fn join(context: Rc<Context>) -> Outcome {
     Ok(context.out(done).await?)
 }
 
-/// One phase, or all below it. `above` is the full name of what it belongs to, with a slash.
+/// Runs one phase and its subphases. `above` is its parent's full name with a trailing slash.
 pub(crate) async fn phase(
     context: Rc<Context>,
     phase: &'static Phase<Join>,

@@ -1,5 +1,5 @@
-//! What every node does that joins (`phases/join/preflight.go`, `kubelet.go`): it looks at its machine, and starts the
-//! kubelet, which asks for a certificate.
+//! The join phases of every node (`phases/join/preflight.go`, `kubelet.go`): preflight checks, and
+//! starting the kubelet, which requests a certificate.
 
 use apimachinery::yaml;
 use proto::base64::decode_padded;
@@ -10,7 +10,7 @@ use crate::context::KUBERNETES;
 use crate::failure::{Outcome, While};
 use crate::{dry_run, kubelet, wait};
 
-/// What the kubelet asks with.
+/// The kubelet's bootstrap kubeconfig.
 const BOOTSTRAP: &str = "bootstrap-kubelet.conf";
 
 pub(super) async fn preflight(join: &Join) -> Outcome {
@@ -39,7 +39,7 @@ pub(super) async fn kubelet_start(join: &Join) -> Outcome {
     let (config, mut kubeconfig) = (join.config().await?, join.kubeconfig().await?);
     let client = join.client().await?;
     if join.is_control_plane() {
-        // Its kubelet knows no other API server than that beside it.
+        // The kubelet of a control plane node uses its local API server.
         kubeconfig["clusters"][0]["cluster"]["server"] = config.local_server().into();
     }
     let bootstrap = format!("{}/{BOOTSTRAP}", join.folder(KUBERNETES));
@@ -78,7 +78,7 @@ pub(super) async fn kubelet_start(join: &Join) -> Outcome {
     kubelet::start(context).await
 }
 
-/// Until the kubelet has its certificate. What it has asked with is gone then, or when it comes too late.
+/// Waits for the TLS bootstrap, then deletes the bootstrap kubeconfig even on a timeout.
 pub(super) async fn kubelet_wait(join: &Join) -> Outcome {
     let context = &join.context;
     if join.is_dry() {

@@ -142,7 +142,7 @@ pub(crate) static PHASES: &[Phase<Join>] = &[
             ),
         ],
     },
-    // It is no command and is listed nowhere, but it can be skipped.
+    // Hidden from the help and not a subcommand, but it can be skipped.
     one("check-etcd", "", &[], |join| Box::pin(control_plane::check_etcd(join))),
     one(
         "kubelet-start",

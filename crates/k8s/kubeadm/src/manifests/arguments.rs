@@ -1,5 +1,5 @@
-//! What the programs of a control plane are started with. kubeadm's own flags are sorted; those of the configuration
-//! take the place of one of the same name and stand at the end.
+//! The command lines of the control plane components. kubeadm's own flags are sorted; `extraArgs`
+//! replace flags of the same name and come last.
 
 use apimachinery::Value;
 
@@ -10,7 +10,7 @@ use crate::etcd::peer_url;
 
 use super::{API_SERVER, CONTROLLER_MANAGER, SCHEDULER};
 
-/// What the configuration says of a program.
+/// A component's section of the configuration.
 pub(super) fn component<'c>(config: &'c Config, name: &str) -> &'c Value {
     match name {
         API_SERVER => &config.cluster["apiServer"],
@@ -20,7 +20,7 @@ pub(super) fn component<'c>(config: &'c Config, name: &str) -> &'c Value {
     }
 }
 
-/// Flags of the configuration.
+/// A component's `extraArgs`.
 pub(super) fn own(config: &Config, name: &str) -> Vec<Argument> {
     config::arguments(&component(config, name)["extraArgs"])
 }
@@ -60,7 +60,7 @@ fn with_kubeconfig(file: &str) -> Vec<Argument> {
     ])
 }
 
-/// Flags whose values are files in the folder of certificates.
+/// Flags whose values are files in the certificate directory.
 fn files<const N: usize>(config: &Config, files: [(&str, &str); N]) -> Vec<Argument> {
     let folder = config.certificates();
     files.map(|(name, file)| (name.into(), format!("{folder}/{file}"))).into()
@@ -121,7 +121,7 @@ fn controller_manager(context: &Context, config: &Config) -> Vec<Argument> {
             ("service-account-private-key-file", "sa.key"),
         ],
     ));
-    // Without the authority's key it signs nothing.
+    // With an external CA there is no key to sign with.
     if matches!(make::is_external(context, config), Ok(true)) {
         let signing = all.iter_mut().filter(|(name, _)| name.starts_with("cluster-signing-"));
         signing.for_each(|(_, value)| value.clear());

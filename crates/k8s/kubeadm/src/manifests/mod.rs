@@ -1,5 +1,5 @@
-//! The static pods of a control plane, as the kubelet reads them from `/etc/kubernetes/manifests`
-//! (`phases/controlplane`, `phases/etcd`): [`arguments`] has what each program is started with, this the pods around it.
+//! The control plane's static pods in `/etc/kubernetes/manifests` (`phases/controlplane`,
+//! `phases/etcd`). [`arguments`] builds their command lines.
 
 mod arguments;
 
@@ -16,7 +16,7 @@ pub(crate) const SCHEDULER: &str = "kube-scheduler";
 pub(crate) const ETCD: &str = "etcd";
 pub(crate) const CONTROL_PLANE: [&str; 3] = [API_SERVER, CONTROLLER_MANAGER, SCHEDULER];
 
-/// Authorities that the system trusts may be links into one of these, where they exist.
+/// Directories that the system's CA certificates may link into. They are mounted if they exist.
 const AUTHORITIES: [&str; 5] = [
     "/etc/pki/ca-trust",
     "/etc/pki/tls/certs",
@@ -25,7 +25,7 @@ const AUTHORITIES: [&str; 5] = [
     "/usr/local/share/ca-certificates",
 ];
 
-/// How long a probe may fail, and how often it asks.
+/// A probe's failure threshold and timing.
 struct Patience {
     failures: u64,
     delay_s: u64,
@@ -35,7 +35,7 @@ struct Patience {
 const ALIVE: Patience = Patience { failures: 8, delay_s: 10, period_s: 10 };
 const READY: Patience = Patience { failures: 3, delay_s: 0, period_s: 1 };
 
-/// Where a program tells how it is.
+/// A component's health endpoint.
 struct Health {
     host: String,
     port: u64,
@@ -53,7 +53,7 @@ impl Health {
         if patience.delay_s > 0 {
             probe["initialDelaySeconds"] = patience.delay_s.into();
         }
-        // One that listens everywhere is asked at the pod's own address.
+        // A component that listens on all interfaces is probed at the pod's IP.
         if !["0.0.0.0", "::", ""].contains(&self.host.as_str()) {
             probe["httpGet"]["host"] = self.host.as_str().into();
         }
@@ -61,7 +61,7 @@ impl Health {
     }
 }
 
-/// A path of the machine inside a container.
+/// A host path mounted into a container.
 struct Mount {
     name: String,
     host_path: String,
@@ -167,7 +167,7 @@ pub(crate) fn pod(context: &Context, config: &Config, name: &str) -> Value {
         CONTROLLER_MANAGER => ("/healthz", None),
         _ => ("/livez", Some("/readyz")),
     };
-    // etcd has started when it can answer, the others when they live.
+    // etcd's startup probe checks readiness; the others check liveness.
     let started = if name == ETCD { "/readyz" } else { alive };
     let start_s = config.timeout_us("controlPlaneComponentHealthCheck") / 1_000_000;
     let starting = Patience { failures: start_s.div_ceil(10), delay_s: 10, period_s: 10 };
@@ -249,7 +249,7 @@ pub(crate) fn endpoint(config: &Config) -> String {
     format!("{}:{}", config.address(), config.port())
 }
 
-/// Writes the manifest of a program into a folder.
+/// Writes a component's manifest into a directory.
 pub(crate) fn write(context: &Context, config: &Config, folder: &str, name: &str) -> Outcome {
     let pod = yaml::write(&pod(context, config, name));
     context.write(&format!("{folder}/{name}.yaml"), pod, 0o600)

@@ -1,5 +1,4 @@
-//! A machine with kubeadm on it, for tests: its kubelet, its services and its API server are played as far as kubeadm
-//! asks them.
+//! A test machine for kubeadm, with fakes of the kubelet, system services and the API server.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -20,14 +19,14 @@ use serde_json::json;
 
 use super::members::{Members, member};
 
-/// What an answer takes.
+/// The response latency.
 const ANSWER_US: u64 = 20_000;
 /// 2026-12-24 01:44:27.
 pub(super) const EPOCH_US: u64 = 1_798_076_667_000_000;
 
 const INFO: &str = "/api/v1/namespaces/kube-public/configmaps/cluster-info";
 
-/// Services that were called, in words.
+/// The command lines of the external programs that were run.
 type Calls = Rc<RefCell<Vec<String>>>;
 
 struct Installed(Calls);
@@ -60,11 +59,11 @@ pub(super) struct Bench {
     calls: Calls,
     /// By path.
     pub(super) objects: RefCell<BTreeMap<String, Value>>,
-    /// Of etcd.
+    /// The fake etcd's members.
     pub(super) members: Members,
 }
 
-/// What a command came to.
+/// The result of a command.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Done {
     pub(super) status: i32,
@@ -91,7 +90,7 @@ impl Bench {
             "/usr/lib/systemd/system/kubelet.service",
             "[Service]\nExecStart=/usr/bin/kubelet\n",
         );
-        // Where the system's authorities are, as on the machine of the recordings.
+        // The system CA directories of the machine on which the recordings were made.
         for folder in [
             "/etc/ca-certificates",
             "/usr/share/ca-certificates",
@@ -125,7 +124,7 @@ impl Bench {
         self.machine.node(path.as_bytes()).unwrap().mode
     }
 
-    /// Services that were called since the last time.
+    /// Takes the external commands run since the last call.
     pub(super) fn calls(&self) -> Vec<String> {
         self.calls.take()
     }
@@ -187,7 +186,7 @@ impl Bench {
             let result = self.members.answer(method, &request, &(file("crt"), file("key")));
             return HostInput::Reply { call, result };
         }
-        // The API server does not speak TLS, which clients put up with.
+        // The fake API server uses plain HTTP, which clients accept.
         let is_greeting = method != METHOD;
         let request =
             if is_greeting { Request::default() } else { Request::decode(request).unwrap() };
@@ -208,7 +207,7 @@ impl Bench {
         HostInput::Reply { call, result: Ok(response.encode_to_vec().into()) }
     }
 
-    /// TLS bootstrap, as far as kubeadm sees it: the kubelet has a file of its own after it was given the first one.
+    /// Fakes the TLS bootstrap: `kubelet.conf` appears once the bootstrap kubeconfig exists.
     fn bootstrap(&self) {
         let (first, own) =
             ("/etc/kubernetes/bootstrap-kubelet.conf", "/etc/kubernetes/kubelet.conf");
@@ -217,7 +216,7 @@ impl Bench {
         }
     }
 
-    /// The API server: it keeps objects as they come, and has a pod for each manifest, as the kubelet would make it.
+    /// The fake API server. It stores objects as given, and has a mirror pod for each manifest.
     fn serve(&self, request: &Request) -> (u32, Value) {
         self.run_static_pods();
         let path = request.target.split('?').next().unwrap().to_string();
@@ -292,7 +291,7 @@ impl Bench {
     }
 }
 
-/// `cluster-info` as the controller manager leaves it.
+/// `cluster-info` as the controller manager would sign it.
 fn signed(info: &Value, objects: &BTreeMap<String, Value>) -> Value {
     let mut info = info.clone();
     let text = info["data"]["kubeconfig"].as_str().unwrap().to_string();

@@ -1,4 +1,4 @@
-//! Certificates: whom they are for, how long they last, and how they are renewed.
+//! Certificate subjects, validity and renewal.
 
 use pki::extension::Content;
 use pki::{Certificate, ExtKeyUsage, VerifyOptions, pem, verify};
@@ -6,7 +6,7 @@ use pki::{Certificate, ExtKeyUsage, VerifyOptions, pem, verify};
 use super::bench::EPOCH_US;
 use super::{bench, fine};
 
-/// What the real one said as it made them.
+/// The output of real kubeadm.
 const MADE: &str = r#"[certs] Using certificateDir folder "/etc/kubernetes/pki"
 [certs] Generating "ca" certificate and key
 [certs] Generating "apiserver" certificate and key
@@ -43,12 +43,12 @@ fn certificate(text: &str) -> Certificate {
 }
 
 #[test]
-fn certificates_are_made_once_and_serve_their_purpose() {
+fn certificates_are_generated_once_with_the_right_usages() {
     let bench = bench();
     assert_eq!(fine(&bench, "init phase certs all --config c.yaml"), MADE);
     let read = |file: &str| certificate(&bench.read(&format!("/etc/kubernetes/pki/{file}.crt")));
     let now_s = (EPOCH_US / 1_000_000) as i64;
-    // Subject, authority, whom it may serve, and what for.
+    // Subject, CA, a valid host, and usage.
     for (file, subject, by, host, usage) in [
         ("apiserver", "kube-apiserver", "ca", Some("10.96.0.1"), ExtKeyUsage::ServerAuth),
         (
@@ -116,7 +116,7 @@ fn certificates_are_renewed_in_place() {
         again,
         "[kubeconfig] Using existing kubeconfig file: \"/etc/kubernetes/admin.conf\"\n"
     );
-    // As the recording was made a moment later.
+    // The recording was made one second later.
     bench.pass_s(1);
     assert_eq!(fine(&bench, "certs check-expiration --config c.yaml"), TABLE);
     let (crt, key) = ("/etc/kubernetes/pki/etcd/server.crt", "/etc/kubernetes/pki/etcd/server.key");

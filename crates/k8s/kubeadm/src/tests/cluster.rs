@@ -1,12 +1,12 @@
-//! A cluster from its beginning to its end, with the kubelet and the API server played.
+//! A cluster's life cycle, with a fake kubelet and API server.
 
 use apimachinery::Value;
 
 use super::bench::Bench;
 use super::{bench, fine};
 
-/// From the real one's dry run, which says the same as a real run but for the checks of health; the line about the API
-/// server's own certificate is new in 1.37.
+/// From a real dry run, whose output matches a real run except for the health checks. The line
+/// about the API server's kubelet client certificate is new in 1.37.
 const AFTER_START: &str = r#"[upload-config] Storing the configuration used in ConfigMap "kubeadm-config" in the "kube-system" Namespace
 [kubelet] Creating a ConfigMap "kubelet-config" in namespace kube-system with the configuration for the kubelets in the cluster
 [upload-certs] Skipping phase. Please see --upload-certs
@@ -36,7 +36,7 @@ fn join_command(bench: &Bench) -> String {
 }
 
 #[test]
-fn init_says_and_writes_what_the_real_one_does() {
+fn init_output_and_objects_match_real_kubeadm() {
     let bench = bench();
     let out = fine(&bench, "init --config c.yaml");
     assert!(out.starts_with(
@@ -76,7 +76,7 @@ fn init_says_and_writes_what_the_real_one_does() {
         config.contains("\ncontainerRuntimeEndpoint: unix:///var/run/containerd/containerd.sock\n")
     );
 
-    // The real one's sums of the same configurations.
+    // Real kubeadm's checksums of the same configurations.
     let hash = "kubeadm.kubernetes.io/component-config.hash";
     for (name, sum) in [
         (
@@ -102,7 +102,7 @@ fn init_says_and_writes_what_the_real_one_does() {
 }
 
 #[test]
-fn what_is_there_already_stops_an_init() {
+fn existing_files_fail_the_init_preflight() {
     let bench = bench();
     fine(&bench, "init --config c.yaml");
     let done = bench.kubeadm("init --config c.yaml");
@@ -121,7 +121,7 @@ To see the stack trace of this error execute with --v=5 or higher
 }
 
 #[test]
-fn tokens_come_and_go() {
+fn tokens_are_created_listed_and_deleted() {
     let bench = bench();
     fine(&bench, "init --config c.yaml");
     let made = fine(
@@ -148,7 +148,7 @@ TOKEN                     TTL         EXPIRES                USAGES             
 }
 
 #[test]
-fn an_upgrade_undoes_what_was_changed_by_hand() {
+fn an_upgrade_reverts_manual_manifest_edits() {
     let bench = bench();
     fine(&bench, "init --config c.yaml");
     let path = "/etc/kubernetes/manifests/etcd.yaml";
@@ -173,11 +173,11 @@ fn an_upgrade_undoes_what_was_changed_by_hand() {
 }
 
 #[test]
-fn a_worker_joins_whom_it_was_told_to_trust() {
+fn a_worker_joins_only_a_cluster_it_can_verify() {
     let bench = bench();
     fine(&bench, "init --config c.yaml");
     let command = join_command(&bench);
-    // The same machine as a worker of another name; its control plane goes on.
+    // Reuse the machine as a worker with another name, while its control plane keeps running.
     for path in ["/etc/kubernetes/kubelet.conf", "/etc/kubernetes/pki/ca.crt", "/var/lib/kubelet"] {
         bench.remove(path);
     }
@@ -219,7 +219,7 @@ fn a_worker_joins_whom_it_was_told_to_trust() {
 }
 
 #[test]
-fn a_reset_leaves_nothing_of_it() {
+fn reset_removes_the_nodes_state() {
     let bench = bench();
     fine(&bench, "init --config c.yaml");
     bench.write("/var/lib/etcd/member/snap/db", "x");
@@ -240,7 +240,7 @@ fn a_reset_leaves_nothing_of_it() {
 }
 
 #[test]
-fn without_a_kubelet_the_control_plane_does_not_come() {
+fn the_control_plane_does_not_start_without_a_kubelet() {
     let bench = bench();
     let done = bench.kubeadm("init phase wait-control-plane --config c.yaml");
     assert!(done.err.contains(

@@ -1,5 +1,5 @@
-//! More than one control plane: what is shared among them, and what is refused before anything is changed. How they
-//! really join is proven where there are machines, in the tests of `lab`.
+//! Multiple control plane nodes: shared certificates, and preflight failures. Complete joins are
+//! tested in `lab`, which has several machines.
 
 use super::bench::{Bench, Done};
 use super::members::member;
@@ -20,7 +20,7 @@ fn shared() -> Bench {
     bench
 }
 
-/// Lets the machine join its own cluster as another node, as far as it comes.
+/// Joins the machine to its own cluster under another node name, as far as that can get.
 fn join(bench: &Bench, more: &str) -> Done {
     let command = fine(bench, "token create --print-join-command");
     bench.remove("/etc/kubernetes/kubelet.conf");
@@ -31,7 +31,7 @@ fn join(bench: &Bench, more: &str) -> Done {
 }
 
 #[test]
-fn certificates_lie_in_the_cluster_for_those_with_the_key() {
+fn uploaded_certificates_can_be_downloaded_with_the_key() {
     let bench = shared();
     let secret = bench.objects.borrow()[SECRET].clone();
     let all = secret["data"].as_object().unwrap();
@@ -52,7 +52,7 @@ fn certificates_lie_in_the_cluster_for_those_with_the_key() {
     let owner = &secret["metadata"]["ownerReferences"][0]["name"];
     let token = format!("/api/v1/namespaces/kube-system/secrets/{}", owner.as_str().unwrap());
     assert!(bench.objects.borrow().contains_key(&token), "{token}");
-    // Two hours, and for nothing else.
+    // The token lasts two hours and has no usages.
     let list = fine(&bench, "token list");
     let own = list.lines().find(|line| line.contains("Proxy for managing TTL")).unwrap();
     assert!(
@@ -71,7 +71,7 @@ fn certificates_lie_in_the_cluster_for_those_with_the_key() {
         fine(&bench, &format!("token create --print-join-command --certificate-key {KEY}"));
     assert!(command.ends_with(&format!(" --control-plane --certificate-key {KEY}\n")), "{command}");
 
-    // Whoever has the key has the files.
+    // The key is enough to download the files.
     let before = bench.read("/etc/kubernetes/pki/etcd/ca.key");
     bench.remove("/etc/kubernetes/pki/etcd");
     let done = join(&bench, &format!("--certificate-key {KEY} --ignore-preflight-errors=all"));
@@ -82,7 +82,7 @@ fn certificates_lie_in_the_cluster_for_those_with_the_key() {
 }
 
 #[test]
-fn a_wrong_or_late_key_opens_nothing() {
+fn a_wrong_key_or_expired_secret_fails_the_download() {
     let bench = shared();
     let with_key = format!("--certificate-key {KEY} --ignore-preflight-errors=all");
     let phase = "error: error execution phase control-plane-prepare/download-certs: error \
@@ -109,7 +109,7 @@ fn a_wrong_or_late_key_opens_nothing() {
     assert_eq!(done.err, format!("error: {why}\n{HINT}"));
 }
 
-/// What stands around the reason.
+/// The full error message around a reason.
 fn not_ready(why: &str) -> String {
     format!(
         "error: error execution phase preflight:\x20
@@ -156,7 +156,7 @@ fn certificates_copied_by_hand_must_be_all_there_and_only_the_shared_ones() {
     );
     assert_eq!(join(&bench, "").err, not_ready(&why));
 
-    // Somebody copies the whole folder, with certificates of the other machine.
+    // The whole directory was copied, including the other machine's certificates.
     let done = join(&shared(), "--ignore-preflight-errors=all");
     let why = "error: error execution phase control-plane-prepare/certs: error creating PKI assets: \
                failed to write or validate certificate \"apiserver\": certificate apiserver is \
@@ -167,7 +167,7 @@ fn certificates_copied_by_hand_must_be_all_there_and_only_the_shared_ones() {
 }
 
 #[test]
-fn who_leaves_takes_its_member_along() {
+fn reset_removes_the_local_etcd_member() {
     let bench = shared();
     let all = [member(1, "controlplane", "172.30.1.2"), member(2, "other", "172.30.2.2")];
     bench.members.all.replace(all.into());

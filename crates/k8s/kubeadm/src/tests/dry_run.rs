@@ -1,9 +1,9 @@
-//! `--dry-run`, and phases by themselves: what is told, and that nothing is changed.
+//! `--dry-run` and individual phases: their output, and that a dry run changes nothing.
 
 use super::bench::Bench;
 use super::{bench, fine};
 
-/// Lines that tell a step, with the folder of the dry run by a short name.
+/// The step lines of the output, with the dry-run directory replaced by `DIR`.
 fn steps(out: &str) -> Vec<String> {
     let path = out.split('"').find(|word| word.starts_with("/etc/kubernetes/tmp/"));
     let folder: Vec<&str> = path.expect("a folder").split('/').take(5).collect();
@@ -12,7 +12,7 @@ fn steps(out: &str) -> Vec<String> {
     lines.filter(|line| !line.ends_with("Attached object:")).map(String::from).collect()
 }
 
-/// A cluster whose machine has another name from here on, and nothing that stands in the way of a join.
+/// Creates a cluster and clears the machine for joining under another name.
 fn joinable(bench: &Bench) -> String {
     fine(bench, "init --config c.yaml");
     let command = fine(bench, "token create --print-join-command");
@@ -24,18 +24,18 @@ fn joinable(bench: &Bench) -> String {
 }
 
 #[test]
-fn a_dry_init_tells_the_steps_of_the_real_one() {
+fn a_dry_run_init_prints_the_steps_of_real_kubeadm() {
     let bench = bench();
     let done = bench.kubeadm("init --dry-run --skip-phases preflight --config c.yaml");
     assert_eq!(done.status, 0, "{done:?}");
     assert!(done.err.contains("] Using dry-run directory /etc/kubernetes/tmp/kubeadm-init-dryrun"));
     let mut ours = steps(&done.out);
-    // A rule that 1.37 has more, with its binding.
+    // Skip a rule and its binding that are new in 1.37.
     let new = ours.iter().position(|line| line.contains("access the kubelet API")).unwrap();
     ours.drain(new..new + 2);
     let recorded = include_str!("../../tests/recorded/init-dry-run.txt");
     let mut theirs: Vec<String> = recorded.lines().map(String::from).collect();
-    // Objects of one step have no order that matters.
+    // The order of objects within a step does not matter.
     ours.sort();
     theirs.sort();
     assert_eq!(ours, theirs);
@@ -73,7 +73,7 @@ fn a_dry_join_reads_the_cluster_and_leaves_the_machine_alone() {
 }
 
 #[test]
-fn a_join_in_phases_is_a_join() {
+fn running_the_join_phases_separately_joins_the_node() {
     let bench = bench();
     let words = joinable(&bench);
     let node = "--node-name node01";
@@ -82,7 +82,7 @@ fn a_join_in_phases_is_a_join() {
     let out = fine(&bench, &format!("join phase kubelet-start {words} {node}"));
     assert!(out.ends_with("[kubelet-start] Starting the kubelet\n"), "{out}");
     assert!(bench.exists("/etc/kubernetes/bootstrap-kubelet.conf"));
-    // This one is told nothing, and looks for the admin.
+    // This phase has no discovery flags and uses `admin.conf`.
     let out = fine(&bench, "join phase kubelet-wait-bootstrap");
     assert!(
         out.ends_with("[kubelet-start] Waiting for the kubelet to perform the TLS Bootstrap\n")
@@ -100,7 +100,7 @@ fn a_join_in_phases_is_a_join() {
 fn phases_that_are_skipped_are_not_done() {
     let bench = bench();
     let words = joinable(&bench);
-    // It would find a file that is in the way.
+    // Preflight would fail on this file.
     bench.write("/etc/kubernetes/pki/ca.crt", "");
     let refused = bench.kubeadm(&format!("join {words} --node-name node01"));
     assert!(
@@ -115,7 +115,7 @@ fn phases_that_are_skipped_are_not_done() {
 }
 
 #[test]
-fn a_kubeconfig_tells_where_the_cluster_is() {
+fn file_discovery_finds_the_cluster_from_a_kubeconfig() {
     let bench = bench();
     joinable(&bench);
     let info = "/api/v1/namespaces/kube-public/configmaps/cluster-info";
@@ -178,7 +178,7 @@ fn a_dry_reset_and_a_dry_upgrade_change_nothing() {
 }
 
 #[test]
-fn a_reset_in_phases_goes_as_far_as_it_is_told() {
+fn reset_phases_can_run_individually() {
     let bench = bench();
     fine(&bench, "init --config c.yaml");
     fine(&bench, "reset phase cleanupnode");

@@ -1,4 +1,4 @@
-//! etcd as far as kubeadm asks it: who belongs to it, behind a listener with TLS.
+//! A fake etcd that serves the membership API over TLS.
 
 use std::cell::RefCell;
 

@@ -1,4 +1,5 @@
-//! kubeadm on a small machine, beside what the real one wrote and said (1.34.3, and 1.36.2 for the manifests).
+//! Compares kubeadm with recorded output and files of the real one (1.34.3, and 1.36.2 for the
+//! manifests).
 
 mod bench;
 mod certificates;
@@ -10,7 +11,7 @@ mod refusals;
 
 use bench::{Bench, Done};
 
-/// As of the machine on which the recordings were made.
+/// The configuration used for the recordings.
 const CONFIGURATION: &str = "apiVersion: kubeadm.k8s.io/v1beta4
 kind: InitConfiguration
 localAPIEndpoint:
@@ -34,7 +35,7 @@ fn bench() -> Bench {
     bench
 }
 
-/// Runs a command that must succeed and say nothing on standard error.
+/// Runs a command that must succeed with nothing on stderr.
 fn fine(bench: &Bench, line: &str) -> String {
     let Done { status, out, err } = bench.kubeadm(line);
     assert_eq!((status, err.as_str()), (0, ""), "kubeadm {line}\n{out}");
@@ -64,7 +65,7 @@ fn manifests_are_those_of_the_real_one() {
 }
 
 #[test]
-fn own_flags_take_the_place_of_kubeadms_and_stand_at_the_end() {
+fn extra_args_override_default_flags_and_come_last() {
     let bench = bench();
     let own = "etcd:\n  local:\n    dataDir: /data\n    extraArgs:\n    - name: snapshot-count\n      \
                value: \"5\"\n    - name: listen-metrics-urls\n      value: http://0.0.0.0:2999\n";

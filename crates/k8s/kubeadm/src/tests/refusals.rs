@@ -1,4 +1,4 @@
-//! Bad input, with what the real one answers (1.34.3; versions are the lab's).
+//! Invalid input, with the errors of real kubeadm (1.34.3; version numbers are the lab's).
 
 use posix::User;
 
@@ -75,7 +75,7 @@ fn configurations_are_refused_as_by_the_real_one() {
 }
 
 #[test]
-fn what_is_unknown_in_a_configuration_is_warned_of() {
+fn unknown_configuration_fields_cause_warnings() {
     let bench = bench();
     let go = "schema.GroupVersionKind{Group:\"kubeadm.k8s.io\", Version:\"v1beta4\", \
               Kind:\"ClusterConfiguration\"}";
@@ -150,7 +150,7 @@ fn commands_are_refused_as_by_the_real_one() {
         ("upgrade apply", "missing one or more required arguments. Required arguments: [version]"),
     ] {
         let done = bench.kubeadm(line);
-        // An error that ends a line has the hint behind it all the same.
+        // The hint follows even an error that ends with a newline.
         assert_eq!((done.status, done.err), (1, format!("error: {expected}\n{HINT}")), "{line}");
     }
     let absent = bench.kubeadm("certs generate-csr");
@@ -158,7 +158,7 @@ fn commands_are_refused_as_by_the_real_one() {
 }
 
 #[test]
-fn keys_that_are_missing_or_do_not_fit_are_told() {
+fn missing_or_mismatched_keys_are_reported() {
     let bench = bench();
     let apiserver = "init phase certs apiserver --config c.yaml";
     let said = |expected: &str| {
@@ -197,7 +197,7 @@ fn keys_that_are_missing_or_do_not_fit_are_told() {
 }
 
 #[test]
-fn only_root_may_begin() {
+fn init_requires_root() {
     let bench = bench();
     bench.write("/tmp/c.yaml", CONFIGURATION);
     let done = bench.kubeadm_as(User { id: 1_000 }, "init --config /tmp/c.yaml");

@@ -1,9 +1,9 @@
-//! `kubeadm upgrade`: the static pods anew, from what the cluster keeps in `kubeadm-config`.
+//! `kubeadm upgrade`: regenerates the static pods from `kubeadm-config`.
 //!
-//! So a manifest that somebody has changed by hand, such as etcd's folder of data, is as it was at first. There is one
-//! release of Kubernetes here, so nothing else becomes newer. With `--dry-run` the cluster is only read, and the new files
-//! are shown. Left out: the test job before it, copies of etcd's data, the way back after a failure, what the cluster
-//! keeps of its configuration and add-ons, and single phases.
+//! This reverts manual edits to a manifest, such as a changed etcd data directory. The lab has only
+//! one Kubernetes release, so no version changes. With `--dry-run` the cluster is only read, and
+//! the new files are printed. Left out: the preflight test job, backups of etcd's data, rollback
+//! after a failure, updating the stored configuration and add-ons, and individual phases.
 
 mod static_pods;
 
@@ -58,7 +58,7 @@ pub(crate) async fn fetch(context: &Context, client: &Client) -> Outcome<Config>
     let cluster = client.data("kube-system", "kubeadm-config", "ClusterConfiguration").await;
     let kubelet = client.data("kube-system", "kubelet-config", "kubelet").await;
     let kubelet = kubelet.while_doing("failed to get component configs")?;
-    // The API server's manifest says where this node's is.
+    // Take this node's advertise address from the API server's manifest.
     let manifest = kubeconfig::read(context, &format!("{MANIFESTS}/{API_SERVER}.yaml"));
     let address = manifest.ok().and_then(|manifest| {
         let all = manifests::command_in(&manifest);
@@ -67,7 +67,7 @@ pub(crate) async fn fetch(context: &Context, client: &Client) -> Outcome<Config>
     });
     let cluster = cluster.while_doing(what)?;
     let mut config = Config::of_cluster(context, &cluster, &kubelet, &address.unwrap_or_default())?;
-    // The kubelet knows by which name it has registered.
+    // Take the node name from the kubelet's certificate.
     if let Ok(certificate) = kubeconfig::embedded(context, "kubelet.conf")
         && let Some(name) = certificate.common_name.strip_prefix("system:node:")
     {
@@ -101,7 +101,7 @@ async fn dry_folder(context: &Context) -> Outcome<String> {
     dry_run::folder(context, "KUBEADM_UPGRADE_DRYRUN_DIR", "kubeadm-upgrade-dryrun").await
 }
 
-/// The kubelet's configuration as the cluster has it, in place of the one there.
+/// Replaces the kubelet's configuration with the cluster's.
 async fn kubelet_config(context: &Context, config: &Config) -> Outcome {
     let path = format!("{}/{}", kubelet::FOLDER, kubelet::CONFIGURATION);
     let number = context.process.kernel.random_u64() % 10_000_000_000;
@@ -134,7 +134,7 @@ async fn reading(context: &Context, prefix: &str) -> Outcome {
     Ok(context.say(text).await?)
 }
 
-/// Whether the control plane is whole before it is changed.
+/// Checks the control plane's health before the upgrade.
 async fn health(context: &Context, client: &Client) -> Outcome {
     context.say("[upgrade] Running cluster health checks").await?;
     let ignored = context.flags.slice("ignore-preflight-errors");
@@ -168,7 +168,7 @@ async fn health(context: &Context, client: &Client) -> Outcome {
     checks.end().await
 }
 
-/// The API server's version, with and without its `v`.
+/// The API server's version.
 async fn server_version(client: &Client) -> Outcome<String> {
     let version = client.get("/version").await.while_doing("Unable to fetch cluster version")?;
     Ok(version["gitVersion"].as_str().unwrap_or(VERSION).into())

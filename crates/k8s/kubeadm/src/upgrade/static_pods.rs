@@ -1,4 +1,4 @@
-//! The control plane's manifests written anew, one program after the other (`phases/upgrade/staticpods.go`).
+//! Rewrites the control plane's manifests one component at a time (`phases/upgrade/staticpods.go`).
 
 use apimachinery::yaml;
 use posix::format_time;
@@ -12,10 +12,10 @@ use crate::failure::{Outcome, While};
 use crate::manifests::{self, API_SERVER, CONTROL_PLANE, CONTROLLER_MANAGER, ETCD, SCHEDULER};
 use crate::{dry_run, kubeconfig, wait};
 
-/// The manifests that would be there, and nothing else.
+/// Prints the new manifests for a dry run.
 pub(super) async fn show(context: &Context, config: &Config) -> Outcome {
     let version = config.version();
-    // The line has no end in the real one either.
+    // Real kubeadm also omits the newline here.
     let text = format!(
         "[dryrun] Would upgrade your static Pod-hosted control plane to version \"{version}\""
     );
@@ -44,7 +44,7 @@ fn certificates(name: &str) -> &'static [&'static str] {
     }
 }
 
-/// Writes all manifests anew and waits for the kubelet to follow, one program after the other.
+/// Rewrites each manifest in turn and waits for the kubelet to restart its pod.
 pub(super) async fn upgrade(context: &Context, config: &Config, client: &Client) -> Outcome {
     let phase = "error execution phase control-plane: couldn't complete the static pod upgrade";
     let now_us = context.now_s().saturating_mul(1_000_000);

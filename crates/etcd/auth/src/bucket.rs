@@ -1,8 +1,8 @@
-//! The store as etcd's backend keeps it: three buckets of keys and values (A15).
+//! The auth store's three buckets in etcd's backend.
 //!
-//! `auth` holds `authEnabled` (one byte, there since auth was first enabled) and `authRevision`
-//! (eight bytes, big endian); `authRoles` and `authUsers` hold protobuf by name. etcd trusts its
-//! backend and panics on anything else; here foreign bytes are an error.
+//! `auth` holds `authEnabled` (one byte, present once auth has been enabled) and `authRevision`
+//! (eight bytes, big-endian). `authRoles` and `authUsers` map names to protobuf messages. etcd
+//! panics on malformed data; here it is an error.
 
 use std::collections::BTreeMap;
 
@@ -72,7 +72,7 @@ fn read_auth(store: &mut AuthStore, pairs: &Pairs) -> Result<(), Error> {
             (ENABLED_KEY, [byte @ (0 | 1)]) => store.enabled = Some(*byte == 1),
             (REVISION_KEY, bytes) => {
                 let bytes = bytes.try_into().map_err(|_| Error::Corrupt(AUTH))?;
-                // Zero is a backend whose store was never started: it starts at 1.
+                // Zero means the store was never initialised; revisions start at 1.
                 store.revision = u64::from_be_bytes(bytes).max(1);
             }
             _ => return Err(Error::Corrupt(AUTH)),
@@ -81,7 +81,7 @@ fn read_auth(store: &mut AuthStore, pairs: &Pairs) -> Result<(), Error> {
     Ok(())
 }
 
-/// Values by name; `is_sound` says whether a value belongs to its name.
+/// Decodes a bucket into a map by name. `is_sound` validates each value against its name.
 fn read<M: Message + Default>(
     bucket: &'static str,
     pairs: &Pairs,

@@ -1,7 +1,7 @@
-//! May this user do that (A3, A4, A7, A8, A14)?
+//! Authorisation checks.
 //!
-//! Mirrors the checks of `authStore` and of etcd's `authApplierV3`, the layer that stands before the
-//! applier of requests. With auth off everything passes.
+//! Mirrors the checks in `authStore` and in `authApplierV3`, which wraps etcd's applier. Every
+//! check passes while auth is disabled.
 
 use bytes::Bytes;
 use proto::etcdserverpb::{
@@ -12,16 +12,16 @@ use proto::etcdserverpb::{
 use crate::store::has_role;
 use crate::{Access, AuthStore, Error, Micros, Patches, ROOT, SimpleTokens};
 
-/// Who asks, and the auth revision at which the request was let in.
+/// The caller's user name and the auth revision at which the request was authenticated.
 ///
-/// The default is nobody: a request without token and certificate.
+/// The default is anonymous: a request without a token or certificate.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct AuthInfo {
     pub username: String,
     pub revision: u64,
 }
 
-/// As the request's header in the log says.
+/// Reads the header of a request in the raft log.
 impl From<&RequestHeader> for AuthInfo {
     fn from(header: &RequestHeader) -> Self {
         AuthInfo { username: header.username.clone(), revision: header.auth_revision }
@@ -31,16 +31,16 @@ impl From<&RequestHeader> for AuthInfo {
 /// The keys attached to a lease; none for a lease that does not exist.
 pub type LeaseKeys<'a> = &'a dyn Fn(i64) -> Vec<Bytes>;
 
-/// Who asks.
+/// Identifying the caller.
 impl AuthStore {
-    /// Who a call's token belongs to; the token lives on for its whole TTL (A13).
+    /// Resolves a token to its user and resets the token's TTL.
     ///
-    /// `None` when auth is off or no token came; a certificate may answer then, and otherwise the
-    /// checks refuse [`AuthInfo::default`] with `user name is empty`. A simple token carries no
-    /// revision, so the present one is taken.
+    /// Returns `None` when auth is disabled or there is no token. The caller may then use a client
+    /// certificate; otherwise the checks reject [`AuthInfo::default`] with `user name is empty`. A
+    /// simple token carries no revision, so the current one is used.
     ///
     /// # Errors
-    /// The token is unknown to this member or has expired (A3).
+    /// The token is unknown to this member or has expired.
     pub fn info(
         &self,
         tokens: &mut SimpleTokens,
@@ -52,20 +52,20 @@ impl AuthStore {
         Ok(Some(AuthInfo { username: username.to_owned(), revision: self.revision }))
     }
 
-    /// Who a client certificate stands for: its common name is the user's name.
+    /// The identity of a client certificate: its common name is the user name.
     pub fn info_from_common_name(&self, common_name: &str) -> AuthInfo {
         AuthInfo { username: common_name.to_owned(), revision: self.revision }
     }
 }
 
-/// The three questions about keys and the one about root.
+/// Checks of admin, read and write permission.
 impl AuthStore {
-    /// Whether the user has the role root (A7).
+    /// Checks that the user has the root role.
     ///
-    /// The revision does not count here: two changes proposed at once both pass, as in etcd.
+    /// As in etcd, the auth revision is ignored, so two changes proposed concurrently both pass.
     ///
     /// # Errors
-    /// Nobody asks; the user is gone (`user name not found`); it is not root.
+    /// The caller is anonymous, does not exist (`user name not found`), or lacks the root role.
     pub fn is_admin_permitted(&self, info: &AuthInfo) -> Result<(), Error> {
         if !self.is_enabled() {
             return Ok(());
@@ -77,15 +77,15 @@ impl AuthStore {
         if has_role(user, ROOT) { Ok(()) } else { Err(Error::PermissionDenied) }
     }
 
-    /// Whether the user may write the key.
+    /// Checks that the user may write the key.
     ///
     /// # Errors
-    /// Nobody asks; its revision is old (A3); the user is gone or may not.
+    /// The caller is anonymous, has an old auth revision, does not exist, or lacks permission.
     pub fn is_put_permitted(&self, info: &AuthInfo, key: &[u8]) -> Result<(), Error> {
         self.is_op_permitted(info, Access::Write, key, &[])
     }
 
-    /// Whether the user may read the range; `range_end` as on the wire, `\0` for an open end (A9).
+    /// Whether the user may read the range; `range_end` as on the wire, `\0` for an open end.
     ///
     /// # Errors
     /// As [`AuthStore::is_put_permitted`].
@@ -121,7 +121,8 @@ impl AuthStore {
         if !self.is_enabled() {
             return Ok(());
         }
-        // Revisions start at 1: zero is nobody. A certificate without a name is an unknown user.
+        // Revisions start at 1, so zero means anonymous. A certificate with no name is an unknown
+        // user.
         if info.revision == 0 {
             return Err(Error::UserEmpty);
         }
@@ -136,7 +137,7 @@ impl AuthStore {
     }
 }
 
-/// Whole requests.
+/// Checks of whole requests.
 impl AuthStore {
     /// READ on the range.
     ///
@@ -146,8 +147,8 @@ impl AuthStore {
         self.is_range_permitted(info, &request.key, &request.range_end)
     }
 
-    /// WRITE on the key and on every key attached to its lease, for these may vanish together; READ
-    /// on the key too when the old pair is wanted (A8).
+    /// Requires WRITE on the key and on every key attached to its lease, since they are deleted
+    /// together. Also requires READ on the key if `prev_kv` is set.
     ///
     /// # Errors
     /// As [`AuthStore::check_range`].
@@ -167,7 +168,7 @@ impl AuthStore {
         Ok(())
     }
 
-    /// WRITE on the range; READ too when the old pairs are wanted (A8).
+    /// WRITE on the range; READ too when the old pairs are wanted.
     ///
     /// # Errors
     /// As [`AuthStore::check_range`].
@@ -183,8 +184,8 @@ impl AuthStore {
         Ok(())
     }
 
-    /// READ on the range of every compare, and what every operation of both branches needs, inner
-    /// transactions included: which branch runs must not matter (A8).
+    /// Requires READ on the range of every compare, and the permissions for every operation of both
+    /// branches, including nested transactions, whichever branch runs.
     ///
     /// # Errors
     /// As [`AuthStore::check_range`].
@@ -217,7 +218,7 @@ impl AuthStore {
         }
     }
 
-    /// WRITE on every key attached to the lease: for LeaseRevoke and LeaseKeepAlive (A8).
+    /// WRITE on every key attached to the lease: for LeaseRevoke and LeaseKeepAlive.
     ///
     /// # Errors
     /// As [`AuthStore::check_range`].
@@ -225,7 +226,7 @@ impl AuthStore {
         keys.iter().try_for_each(|key| self.is_put_permitted(info, key))
     }
 
-    /// READ on every key attached to the lease: for LeaseTimeToLive with keys (A8).
+    /// READ on every key attached to the lease: for LeaseTimeToLive with keys.
     ///
     /// # Errors
     /// As [`AuthStore::check_range`].
@@ -233,7 +234,7 @@ impl AuthStore {
         keys.iter().try_for_each(|key| self.is_range_permitted(info, key, &[]))
     }
 
-    /// A user may look at itself; root at anybody (A7).
+    /// A user may read its own record; root may read any.
     ///
     /// # Errors
     /// As [`AuthStore::is_admin_permitted`].
@@ -241,7 +242,7 @@ impl AuthStore {
         if info.username == name { Ok(()) } else { self.is_admin_permitted(info) }
     }
 
-    /// A user may look at its own roles; root at any (A7).
+    /// A user may look at its own roles; root at any.
     ///
     /// # Errors
     /// As [`AuthStore::is_admin_permitted`].
@@ -250,10 +251,10 @@ impl AuthStore {
         if own { Ok(()) } else { self.is_admin_permitted(info) }
     }
 
-    /// Whether a request of the log may be applied, as of this index (A14).
+    /// Checks a request from the raft log against the store's state at apply time.
     ///
     /// # Errors
-    /// Whatever the check for that kind of request says.
+    /// Those of the check for that kind of request.
     pub fn check_request(
         &self,
         info: &AuthInfo,
@@ -290,7 +291,7 @@ impl AuthStore {
     }
 }
 
-/// Whether a request of the log is one of the auth API that only root may send (A7).
+/// Whether a request of the log is one of the auth API that only root may send.
 pub fn needs_admin(request: &InternalRaftRequest) -> bool {
     request.auth_enable.is_some()
         || request.auth_disable.is_some()

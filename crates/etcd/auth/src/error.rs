@@ -1,56 +1,56 @@
-//! Why the auth store refuses: etcd's internal texts, and what clients see of them.
+//! Auth store errors, with etcd's internal texts and their gRPC statuses.
 //!
-//! Inside etcd the texts start with `auth: `. Most services turn them into the errors of gRPC's
-//! table, some of which say it in other words; the maintenance service does not, and there the
-//! internal text reaches the client ([`Error::unmapped`]).
+//! Internal texts start with `auth: `. Most services map them to etcd's gRPC error table, sometimes
+//! with different wording. The maintenance service does not, so its clients see the internal text
+//! ([`Error::unmapped`]).
 
 use proto::{Code, Status};
 
-/// Every refusal of the auth store.
+/// An auth store error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Error {
-    /// Auth cannot be enabled without a user `root` (A2).
+    /// Auth cannot be enabled without a user `root`.
     RootUserNotExist,
-    /// Auth cannot be enabled while `root` lacks the role `root` (A2).
+    /// Auth cannot be enabled while `root` lacks the role `root`.
     RootRoleNotExist,
-    /// A user of that name is there (A12).
+    /// A user of that name already exists.
     UserAlreadyExist,
-    /// No name: of a user to add, or of whoever asks while auth is on (A3, A6).
+    /// A new user's name is empty, or the caller is anonymous while auth is enabled.
     UserEmpty,
-    /// No user of that name (A12).
+    /// No user of that name.
     UserNotFound,
-    /// A role of that name is there (A12).
+    /// A role of that name already exists.
     RoleAlreadyExist,
-    /// No role of that name (A12).
+    /// No role of that name.
     RoleNotFound,
-    /// A role needs a name (A6).
+    /// A role needs a name.
     RoleEmpty,
-    /// A grant without a permission (A10).
+    /// A grant without a permission.
     PermissionNotGiven,
-    /// Wrong name or password (A5).
+    /// Wrong name or password.
     AuthFailed,
-    /// A password for a user that has none, or a hash that cannot be read (A5).
+    /// A password for a user that has none, or a hash that cannot be read.
     NoPasswordUser,
-    /// The user may not do that (A7, A8).
+    /// The user lacks the required permission.
     PermissionDenied,
-    /// The role to revoke is not the user's (A11).
+    /// The role to revoke is not the user's.
     RoleNotGranted,
-    /// The permission to revoke is not the role's (A11).
+    /// The permission to revoke is not the role's.
     PermissionNotGranted,
-    /// A login while auth is off (A4).
+    /// A login while auth is off.
     AuthNotEnabled,
-    /// Users or roles have changed since the request was let in (A3).
+    /// Users or roles have changed since the request was authenticated.
     AuthOldRevision,
-    /// A token that is unknown here, or has expired (A3).
+    /// A token that is unknown here, or has expired.
     InvalidAuthToken,
-    /// A change that would lock everybody out, or an impossible range (A10, A11).
+    /// A change that would lock out root, or an invalid permission range.
     InvalidAuthMgmt,
-    /// Buckets that no auth store wrote; the name of the bucket. Ours, not etcd's: etcd panics.
+    /// The named bucket is malformed. etcd has no such error; it panics instead.
     Corrupt(&'static str),
 }
 
 impl Error {
-    /// The status of a service that does not know the table, such as Snapshot and Defragment: code
+    /// The status returned by RPCs that do not map errors, such as Snapshot and Defragment: code
     /// Unknown and the internal text (`auth: permission denied`).
     pub fn unmapped(self) -> Status {
         Status::new(Code::Unknown, self.to_string())

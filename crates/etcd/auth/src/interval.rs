@@ -1,14 +1,13 @@
-//! What a user may read and write: the union of the ranges of all its roles (A9).
+//! A user's readable and writable key ranges: the union over all its roles.
 //!
-//! etcd keeps an interval tree for each user and kind of access. Here each is a sorted list of
-//! ranges that neither overlap nor touch, so one binary search answers a question, and a range is
-//! allowed exactly when one entry of the list covers it.
+//! etcd keeps an interval tree per user and access type. Here each is a sorted list of ranges that
+//! neither overlap nor touch, so a check is one binary search for an entry that covers the range.
 
 use bytes::Bytes;
 use proto::authpb::permission::Type;
 use proto::authpb::{Permission, Role};
 
-/// What is to be done with keys.
+/// The kind of access to a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Access {
     Read,
@@ -23,9 +22,8 @@ pub struct RangePermissions {
 }
 
 impl RangePermissions {
-    /// The union of what these roles allow.
-    ///
-    /// Permissions of a type that etcd does not know allow nothing, and so do empty ranges.
+    /// The union of these roles' permissions. Unknown permission types and empty ranges allow
+    /// nothing.
     pub fn merged<'a>(roles: impl IntoIterator<Item = &'a Role>) -> Self {
         let (mut read, mut write) = (Vec::new(), Vec::new());
         for permission in roles.into_iter().flat_map(|role| &role.key_permission) {
@@ -56,18 +54,18 @@ impl RangePermissions {
     }
 }
 
-/// Whether `range_end` says "all keys from the first on".
+/// Whether `range_end` means "all keys from `key` on".
 fn is_open_ended(range_end: &[u8]) -> bool {
     range_end == [0]
 }
 
 /// Whether a permission on this range makes sense: a key, and an end that is absent, open or
-/// greater than the key (A10).
+/// greater than the key.
 pub fn is_valid_permission_range(key: &[u8], range_end: &[u8]) -> bool {
     !key.is_empty() && (range_end.is_empty() || key < range_end || is_open_ended(range_end))
 }
 
-/// The keys from `begin` up to but without `end`; without an end, all of them.
+/// A half-open key range; unbounded if `end` is `None`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Interval {
     begin: Bytes,
@@ -75,8 +73,8 @@ struct Interval {
 }
 
 impl Interval {
-    /// `None` when no key can be inside. A permission without a key allows nothing: etcd's
-    /// intervals take the empty string for the end of all keys.
+    /// `None` if the range is empty. A permission with an empty key allows nothing, because etcd's
+    /// intervals sort the empty string after all keys.
     fn of_permission(permission: &Permission) -> Option<Self> {
         let (begin, end) = (&permission.key, &permission.range_end);
         if !is_valid_permission_range(begin, end) {
@@ -99,12 +97,12 @@ impl Interval {
     }
 }
 
-/// The key that follows `key` at once.
+/// The immediate successor of `key`.
 fn after(key: &[u8]) -> Bytes {
     [key, &[0]].concat().into()
 }
 
-/// Intervals by their begin; none overlaps or touches the next.
+/// Intervals sorted by start; none overlaps or touches the next.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Intervals(Vec<Interval>);
 

@@ -1,31 +1,28 @@
-//! Who may do what: users, roles, passwords, tokens.
+//! Authentication and authorisation: users, roles, passwords and tokens. Mirrors `server/auth`.
 //!
-//! Mirrors etcd's `server/auth`. Rules A1 to A15 of etcd-semantics.md.
+//! [`AuthStore`] is part of the replicated state machine, so all members hold the same users, roles
+//! and auth revision. Two things are not replicated:
 //!
-//! [`AuthStore`] is a part of the replicated state machine. Every member applies the same requests
-//! from raft's log, so all hold the same users, roles and auth revision. Two things stay outside:
+//! - **Passwords.** The member that receives a request salts and hashes the password before
+//!   proposing ([`hash_user_add`], [`hash_change_password`]), so the log carries only the hash.
+//!   That member also verifies logins ([`AuthStore::check_password`]); the log records only the
+//!   user and the token ([`AuthStore::authenticate`]).
+//! - **Tokens.** [`SimpleTokens`] are local to a member and lost when it restarts.
 //!
-//! - **Passwords.** A member that takes a request hashes the password before it proposes, with a
-//!   salt of its own ([`hash_user_add`], [`hash_change_password`]), and the log carries the hash.
-//!   A login is checked by the member that takes it ([`AuthStore::check_password`]); the log only
-//!   says who logged in and with which token ([`AuthStore::authenticate`]).
-//! - **Tokens.** [`SimpleTokens`] belong to one member and are gone when it restarts.
+//! Permissions are checked at apply time, using the user name and auth revision in the request
+//! ([`AuthInfo`]). A revocation that precedes a write in the log therefore denies the write,
+//! whichever request arrived first.
 //!
-//! A permission is checked where its request is applied, against the store as it is at that index,
-//! with the name and the auth revision that the request carries ([`AuthInfo`]). A grant that was
-//! taken away before the write in the log therefore denies the write, whoever was asked first (A14).
+//! A request goes through these steps:
 //!
-//! The order of work for one request:
+//! 1. [`AuthStore::info`] turns its token into an [`AuthInfo`]. Without a token, a client
+//!    certificate may be used ([`AuthStore::info_from_common_name`]).
+//! 2. The member proposes it, with that name and revision in the header.
+//! 3. At apply, [`AuthStore::check_request`] authorises it. Reads that bypass raft use
+//!    [`AuthStore::check_range`] and the other `check_` methods.
+//! 4. After an auth request is applied, [`SimpleTokens::applied`] drops the tokens it invalidates.
 //!
-//! 1. [`AuthStore::info`] turns the call's token into an [`AuthInfo`]; without one, a client
-//!    certificate may stand in ([`AuthStore::info_from_common_name`]).
-//! 2. The member proposes, with that name and revision in the request's header.
-//! 3. At apply, [`AuthStore::check_request`] says whether it may run; reads that do not pass raft
-//!    use [`AuthStore::check_range`] and its neighbours.
-//! 4. After a request of the auth API has been applied, [`SimpleTokens::applied`] drops the tokens
-//!    that it ended.
-//!
-//! Left out: JWT tokens, and the limits of gRPC's gateway on certificates.
+//! Left out: JWT tokens and the gRPC gateway's restrictions on certificates.
 
 mod bucket;
 mod check;
@@ -50,5 +47,5 @@ pub use token::{SimpleTokens, TTL_US_DEFAULT, token_index, token_prefix, token_t
 /// Virtual time in microseconds.
 pub type Micros = u64;
 
-/// Name of the user and of the role that may do everything (A2, A7).
+/// Name of the user and of the role that may do everything.
 pub const ROOT: &str = "root";

@@ -1,4 +1,4 @@
-//! The requests about roles and their permissions (A10, A11, A12).
+//! Requests that manage roles and their permissions.
 
 use bytes::Bytes;
 use proto::authpb::permission::Type;
@@ -17,7 +17,7 @@ impl AuthStore {
     /// Adds a role without permissions.
     ///
     /// # Errors
-    /// No name (A6); the name is taken (A12).
+    /// No name; the name is taken.
     pub fn role_add(&mut self, request: &AuthRoleAddRequest) -> Result<AuthRoleAddResponse, Error> {
         if request.name.is_empty() {
             return Err(Error::RoleEmpty);
@@ -33,13 +33,13 @@ impl AuthStore {
         Ok(AuthRoleAddResponse::default())
     }
 
-    /// The permissions of a role, sorted by key; of `root` always everything (A12).
+    /// A role's permissions, sorted by key. From [`Patches::Late`] on, `root` reports full access.
     ///
     /// # Errors
-    /// No such role, `root` included.
+    /// No such role, even for `root`.
     pub fn role_get(&self, request: &AuthRoleGetRequest) -> Result<AuthRoleGetResponse, Error> {
         let role = self.roles.get(&request.role).ok_or(Error::RoleNotFound)?;
-        // Recorded releases leave it to the client to know what root may.
+        // In 3.4.23 and 3.5.1 it is the client that special-cases root.
         let perm = if request.role == ROOT && self.patches >= Patches::Late {
             vec![root_permission()]
         } else {
@@ -56,10 +56,10 @@ impl AuthStore {
         Ok(AuthRoleListResponse { header: None, roles: self.roles.keys().cloned().collect() })
     }
 
-    /// Deletes a role and takes it from all users (A11).
+    /// Deletes a role and revokes it from all users.
     ///
     /// # Errors
-    /// `root` while auth is on (A11); no such role.
+    /// `root` while auth is enabled; no such role.
     pub fn role_delete(
         &mut self,
         request: &AuthRoleDeleteRequest,
@@ -81,13 +81,13 @@ impl AuthStore {
         Ok(AuthRoleDeleteResponse::default())
     }
 
-    /// Gives a role a permission on a range, or changes what the range may be used for.
+    /// Grants a role a permission on a range, or changes the type of an existing one.
     ///
-    /// Only the first permission on that key is compared: with several ends for one key, a second
-    /// grant of a later one stands beside it instead of replacing it, as in etcd (A10).
+    /// As in etcd, only the first permission with that key is compared. If a key has several range
+    /// ends, granting a later one again adds a duplicate instead of replacing it.
     ///
     /// # Errors
-    /// No permission (A10); an empty range, with [`Patches::Late`]; no such role.
+    /// No permission given; an empty range, with [`Patches::Late`]; no such role.
     pub fn role_grant_permission(
         &mut self,
         request: &AuthRoleGrantPermissionRequest,
@@ -113,7 +113,7 @@ impl AuthStore {
         Ok(AuthRoleGrantPermissionResponse::default())
     }
 
-    /// Takes every permission with exactly this key and end from a role (A11).
+    /// Revokes every permission of a role with exactly this key and range end.
     ///
     /// # Errors
     /// No such role; it has no such permission.
@@ -135,7 +135,7 @@ impl AuthStore {
     }
 }
 
-/// What `root` shows, whatever was granted to it.
+/// The permission reported for `root`, regardless of its grants.
 fn root_permission() -> Permission {
     Permission {
         perm_type: Type::Readwrite.into(),

@@ -14,21 +14,21 @@ use proto::etcdserverpb::{
 
 use crate::{Error, Micros, ROOT, RangePermissions, SimpleTokens, token, verify};
 
-/// Which patch releases of etcd the store follows where they differ.
+/// The patch releases of etcd whose behaviour the store follows.
 ///
-/// It is a setting, not state: it must be the same on all members, and is not in the buckets. What one
-/// user could do to another's keys in early releases (nested transactions, `prev_kv`, leases of puts) is
-/// always checked as in the fixed ones.
+/// This is configuration: it is not stored in the buckets and must be the same on all members. The
+/// permission bypasses of early releases (nested transactions, `prev_kv`, leases of puts) are
+/// always closed, as in the fixed releases.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Patches {
-    /// 3.4.23 and 3.5.1, as recorded: a permission may be granted on an empty range, anybody may
-    /// compact, and RoleGet tells of root only what it was granted.
+    /// 3.4.23 and 3.5.1, as recorded: permissions on empty ranges are accepted, any user may
+    /// compact, and RoleGet reports only root's explicit grants.
     #[default]
     Early,
-    /// The latest of each line: a permission on an empty range is refused (A10), and compacting
-    /// needs root (A7).
+    /// The latest of each line: a permission on an empty range is refused, and compacting
+    /// needs root.
     Late,
-    /// 3.7: the same, and anybody may ask whether auth is on.
+    /// 3.7: like `Late`, and AuthStatus no longer needs root.
     V3_7,
 }
 
@@ -44,11 +44,11 @@ pub struct AuthStore {
     pub(crate) revision: u64,
     pub(crate) users: BTreeMap<String, User>,
     pub(crate) roles: BTreeMap<String, Role>,
-    /// Follows from `users` and `roles`; made anew with every change, for the users it concerns.
+    /// A cache derived from `users` and `roles`, rebuilt for the affected users on every change.
     pub(crate) permissions: BTreeMap<String, RangePermissions>,
 }
 
-/// No users, no roles, auth off, auth revision 1 (A1).
+/// No users, no roles, auth off, auth revision 1.
 impl Default for AuthStore {
     fn default() -> Self {
         AuthStore {
@@ -73,7 +73,7 @@ impl AuthStore {
         self.enabled.unwrap_or(false)
     }
 
-    /// The auth revision: goes up with every change of users or roles, never down (A1).
+    /// The auth revision: goes up with every change of users or roles, never down.
     pub fn revision(&self) -> u64 {
         self.revision
     }
@@ -88,10 +88,10 @@ impl AuthStore {
         self.roles.keys().map(String::as_str)
     }
 
-    /// Turns auth on; the auth revision stays (A1).
+    /// Turns auth on; the auth revision stays.
     ///
     /// # Errors
-    /// Without a user `root`, or while it lacks the role `root` (A2). Enabling twice is no error.
+    /// Without a user `root`, or while it lacks the role `root`. Enabling twice is no error.
     pub fn auth_enable(&mut self, _: &AuthEnableRequest) -> Result<AuthEnableResponse, Error> {
         if !self.is_enabled() {
             let root = self.users.get(ROOT).ok_or(Error::RootUserNotExist)?;
@@ -103,7 +103,7 @@ impl AuthStore {
         Ok(AuthEnableResponse::default())
     }
 
-    /// Turns auth off; the auth revision goes up if it was on (A1).
+    /// Turns auth off; the auth revision goes up if it was on.
     ///
     /// # Errors
     /// None.
@@ -127,12 +127,12 @@ impl AuthStore {
         })
     }
 
-    /// Checks a password, before the login is proposed, and returns the auth revision it was checked
-    /// at. When that has moved by the time the login could be proposed, the check is to be done
-    /// again (A5). It takes as long as the cost in the stored hash says.
+    /// Verifies a password before the login is proposed, and returns the current auth revision. The
+    /// caller must verify again if the revision changes before it proposes. The stored hash's cost
+    /// determines the time.
     ///
     /// # Errors
-    /// Auth is off (A4); the user has no password; name or password is wrong (A5).
+    /// Auth is disabled; the user has no password; the name or password is wrong.
     pub fn check_password(&self, name: &str, password: &str) -> Result<u64, Error> {
         if !self.is_enabled() {
             return Err(Error::AuthNotEnabled);
@@ -145,13 +145,13 @@ impl AuthStore {
         if verify(password, hash) { Ok(self.revision) } else { Err(Error::AuthFailed) }
     }
 
-    /// Applies a login at raft index `index`: this member knows the token from now on (A13).
+    /// Applies a login at raft index `index` and registers its token on this member.
     ///
-    /// `request.simple_token` holds the letters that the proposer drew
+    /// `request.simple_token` is the proposer's random prefix
     /// ([`token_prefix`](crate::token_prefix)).
     ///
     /// # Errors
-    /// Auth is off (A4); the user is gone or has no password.
+    /// Auth is disabled; the user does not exist or has no password.
     pub fn authenticate(
         &self,
         tokens: &mut SimpleTokens,
@@ -171,13 +171,13 @@ impl AuthStore {
         Ok(AuthenticateResponse { header: None, token })
     }
 
-    /// Counts a change (A1).
+    /// Increments the auth revision.
     pub(crate) fn commit(&mut self) {
-        // Only a store read from hostile buckets can be at the end.
+        // Only a store read from corrupt buckets can reach the maximum.
         self.revision = self.revision.saturating_add(1);
     }
 
-    /// Makes one user's merged permissions anew, or drops them with the user.
+    /// Rebuilds a user's merged permissions, or drops them if the user is deleted.
     pub(crate) fn refresh_user(&mut self, name: &str) {
         match self.users.get(name) {
             None => {
@@ -191,7 +191,7 @@ impl AuthStore {
         }
     }
 
-    /// Makes the merged permissions of everybody who has this role anew.
+    /// Rebuilds the merged permissions of every user with this role.
     pub(crate) fn refresh_role(&mut self, role: &str) {
         let having = self.users.iter().filter(|(_, user)| has_role(user, role));
         let names: Vec<String> = having.map(|(name, _)| name.clone()).collect();
@@ -201,7 +201,7 @@ impl AuthStore {
     }
 }
 
-/// A user's roles are sorted.
+/// Relies on a user's roles being sorted.
 pub(crate) fn has_role(user: &User, role: &str) -> bool {
     user.roles.binary_search_by(|held| held.as_str().cmp(role)).is_ok()
 }

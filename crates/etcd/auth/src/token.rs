@@ -1,9 +1,8 @@
-//! Simple tokens: what a client shows after its login (A13).
+//! Simple tokens, which clients present after logging in.
 //!
-//! Mirrors etcd's `simple_token.go`. A token is 16 letters, a point and the raft index of the login.
-//! All members assign the same token when they apply the login, but each keeps the time for itself,
-//! and none keeps tokens over a restart. etcd looks for expired tokens once a second; here a token
-//! ends on the microsecond.
+//! Mirrors etcd's `simple_token.go`. A token is 16 letters, a dot and the raft index of the login.
+//! All members assign the same token when they apply the login, but each tracks its expiry locally
+//! and loses it on restart. etcd sweeps expired tokens once a second; here expiry is exact.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +15,7 @@ pub const TTL_US_DEFAULT: Micros = 300_000_000;
 
 const LETTERS: &[u8; 52] = b"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
-/// 16 letters out of 16 random bytes: what the proposer of a login puts into `simple_token`.
+/// Turns 16 random bytes into the 16 letters that the proposer of a login puts in `simple_token`.
 pub fn token_prefix(random: [u8; 16]) -> String {
     random.iter().map(|byte| char::from(LETTERS[usize::from(*byte) % LETTERS.len()])).collect()
 }
@@ -26,8 +25,8 @@ pub fn token_text(random: [u8; 16], index: u64) -> String {
     joined(&token_prefix(random), index)
 }
 
-/// The raft index in a token: a member has to apply it before it can know the token. `None` for a
-/// text that is no token.
+/// The raft index in a token, which a member must apply before it can know the token. `None` if the
+/// token is malformed.
 pub fn token_index(token: &str) -> Option<u64> {
     let (_, index) = token.split_once('.')?;
     let digits = !index.is_empty() && index.bytes().all(|byte| byte.is_ascii_digit());
@@ -60,7 +59,7 @@ impl Default for SimpleTokens {
 }
 
 impl SimpleTokens {
-    /// No tokens yet. A time to live of zero is taken for [`TTL_US_DEFAULT`].
+    /// An empty set. A TTL of zero means [`TTL_US_DEFAULT`].
     pub fn new(ttl_us: Micros) -> Self {
         let ttl_us = if ttl_us == 0 { TTL_US_DEFAULT } else { ttl_us };
         SimpleTokens { ttl_us, tokens: BTreeMap::new() }
@@ -77,14 +76,13 @@ impl SimpleTokens {
         self.tokens.is_empty()
     }
 
-    /// From now on the token stands for this user.
+    /// Registers a token for a user.
     pub fn assign(&mut self, token: &str, username: &str, now: Micros) {
         let ends = now.saturating_add(self.ttl_us);
         self.tokens.insert(token.to_owned(), Token { username: username.to_owned(), ends });
     }
 
-    /// Whose token it is; from now it lives for its whole time again. `None` when it is unknown or
-    /// has expired.
+    /// Returns the token's user and resets its TTL. `None` if it is unknown or has expired.
     pub fn username(&mut self, token: &str, now: Micros) -> Option<&str> {
         let known = self.tokens.get_mut(token).filter(|known| now <= known.ends)?;
         known.ends = now.saturating_add(self.ttl_us);
@@ -101,13 +99,13 @@ impl SimpleTokens {
         self.tokens.clear();
     }
 
-    /// Forgets the tokens that have expired; only memory is at stake.
+    /// Removes expired tokens. This only frees memory, since lookups already ignore them.
     pub fn expire(&mut self, now: Micros) {
         self.tokens.retain(|_, token| now <= token.ends);
     }
 
-    /// Drops what a request that was applied without an error puts an end to: a user that was
-    /// deleted, a password that changed, auth that was turned off.
+    /// Drops the tokens that a successfully applied request invalidates, by deleting a user,
+    /// changing a password or disabling auth.
     pub fn applied(&mut self, request: &InternalRaftRequest) {
         if request.auth_disable.is_some() {
             self.clear();

@@ -1,4 +1,4 @@
-//! The requests about users (A6, A11, A12).
+//! Requests that manage users.
 
 use bytes::Bytes;
 use proto::authpb::User;
@@ -18,7 +18,7 @@ impl AuthStore {
     /// ([`hash_user_add`](crate::hash_user_add)).
     ///
     /// # Errors
-    /// No name (A6); the name is taken (A12); the hash is not base64.
+    /// No name; the name is taken; the hash is not base64.
     pub fn user_add(&mut self, request: &AuthUserAddRequest) -> Result<AuthUserAddResponse, Error> {
         if request.name.is_empty() {
             return Err(Error::UserEmpty);
@@ -61,7 +61,7 @@ impl AuthStore {
     /// [`SimpleTokens::applied`]: crate::SimpleTokens::applied
     ///
     /// # Errors
-    /// `root` while auth is on (A11); no such user.
+    /// `root` while auth is on; no such user.
     pub fn user_delete(
         &mut self,
         request: &AuthUserDeleteRequest,
@@ -75,9 +75,9 @@ impl AuthStore {
         Ok(AuthUserDeleteResponse::default())
     }
 
-    /// Stores the hash of a new password; the user's tokens are to be dropped.
+    /// Stores a new password hash. The caller must drop the user's tokens.
     ///
-    /// A user without a password stays so, and the auth revision goes up all the same (A6).
+    /// A no-password user stays without one, but the auth revision still increases.
     ///
     /// # Errors
     /// No such user; the hash is not base64.
@@ -92,10 +92,10 @@ impl AuthStore {
         Ok(AuthUserChangePasswordResponse::default())
     }
 
-    /// Gives a role to a user. One that it has already changes nothing, and is no error (A1).
+    /// Grants a role to a user. Granting a role twice is a no-op.
     ///
     /// # Errors
-    /// No such user; no such role, unless it is `root`, which may be granted before it exists (A12).
+    /// No such user; no such role, except `root`, which may be granted before it exists.
     pub fn user_grant_role(
         &mut self,
         request: &AuthUserGrantRoleRequest,
@@ -112,10 +112,10 @@ impl AuthStore {
         Ok(AuthUserGrantRoleResponse::default())
     }
 
-    /// Takes a role from a user.
+    /// Revokes a role from a user.
     ///
     /// # Errors
-    /// `root` from `root` while auth is on (A11); no such user; the user does not have the role.
+    /// `root` from `root` while auth is enabled; no such user; the user does not have the role.
     pub fn user_revoke_role(
         &mut self,
         request: &AuthUserRevokeRoleRequest,
@@ -132,9 +132,9 @@ impl AuthStore {
     }
 }
 
-/// What is stored as this user's password. A log of real 3.4's has passwords in the clear, which each
-/// of its members hashes with a salt of its own; here the salt is the place in the history, so that
-/// all have the same.
+/// The hash to store for this user. Real 3.4 logs cleartext passwords, which each member hashes
+/// with a different salt. Here the salt is derived from the auth revision and user name, so that
+/// all members store the same hash.
 fn password_for(
     user: &User,
     (clear, revision): (&str, u64),

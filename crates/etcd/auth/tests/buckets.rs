@@ -1,4 +1,4 @@
-//! The store as etcd's backend keeps it.
+//! The encoding of the auth store in etcd's backend buckets.
 
 use auth::{AuthStore, Error};
 
@@ -10,7 +10,7 @@ fn value(store: &AuthStore, bucket: &str, key: &str) -> Option<Vec<u8>> {
 }
 
 #[test]
-fn a15_a_new_store_has_a_revision_and_no_switch() {
+fn a_new_store_has_a_revision_and_no_enabled_key() {
     let store = AuthStore::default();
     assert_eq!(value(&store, "auth", "authRevision"), Some(vec![0, 0, 0, 0, 0, 0, 0, 1]));
     assert_eq!(value(&store, "auth", "authEnabled"), None);
@@ -20,7 +20,7 @@ fn a15_a_new_store_has_a_revision_and_no_switch() {
 }
 
 #[test]
-fn a15_the_switch_is_one_byte() {
+fn the_enabled_flag_is_one_byte() {
     let mut store = AuthStore::with_root();
     assert_eq!(value(&store, "auth", "authEnabled"), Some(vec![1]));
     store.disable();
@@ -29,7 +29,7 @@ fn a15_the_switch_is_one_byte() {
 }
 
 #[test]
-fn a15_users_and_roles_are_etcds_messages() {
+fn users_and_roles_use_etcds_protobuf_encoding() {
     let mut store = AuthStore::default();
     store.user_without_password("u").unwrap();
     store.role("r").unwrap();
@@ -46,7 +46,7 @@ fn a15_users_and_roles_are_etcds_messages() {
 }
 
 #[test]
-fn bytes_that_no_store_wrote_are_refused() {
+fn malformed_buckets_are_rejected() {
     let user = |name: &[u8]| (b"u".to_vec(), [b"\x0a\x01", name].concat());
     let auth = |key: &str, value: &[u8]| (key.as_bytes().to_vec(), value.to_vec());
     for (bucket, pairs, refused) in [
@@ -81,7 +81,7 @@ fn bytes_that_no_store_wrote_are_refused() {
 }
 
 #[test]
-fn a_revision_at_its_end_stays_there() {
+fn the_auth_revision_saturates() {
     let end = (b"authRevision".to_vec(), vec![255; 8]);
     let mut store = AuthStore::from_buckets(&[("auth", vec![end])]).unwrap();
     store.role("r").unwrap();

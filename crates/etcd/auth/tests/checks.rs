@@ -1,4 +1,4 @@
-//! Who may do what, while auth is on.
+//! Permission checks while auth is enabled.
 
 use auth::{AuthInfo, AuthStore, Error, Patches, needs_admin};
 use bytes::Bytes;
@@ -10,7 +10,7 @@ use crate::support::{Short, read, readwrite, write};
 type Check = Result<(), Error>;
 const DENIED: Check = Err(Error::PermissionDenied);
 
-/// User `u` as in the recording of what an unprivileged user may do.
+/// A store with the unprivileged user `u` from the recording of real etcd.
 fn store() -> AuthStore {
     let mut store = AuthStore::with_root();
     store.user("u", "p").expect("a new name");
@@ -43,7 +43,7 @@ fn op(request: Request) -> RequestOp {
 }
 
 #[test]
-fn a3_nobody_is_told_that_the_name_is_empty() {
+fn anonymous_callers_get_user_name_is_empty() {
     let store = store();
     let nobody = AuthInfo::default();
     assert_eq!(store.is_put_permitted(&nobody, b"cfg"), Err(Error::UserEmpty));
@@ -53,7 +53,7 @@ fn a3_nobody_is_told_that_the_name_is_empty() {
 }
 
 #[test]
-fn a3_an_old_revision_is_refused_for_keys_but_not_for_root_work() {
+fn an_old_revision_is_refused_for_keys_but_not_for_admin_requests() {
     let mut store = store();
     let (u, root) = (store.who("u"), store.who("root"));
     store.role("another").unwrap();
@@ -61,13 +61,13 @@ fn a3_an_old_revision_is_refused_for_keys_but_not_for_root_work() {
     assert_eq!(store.is_put_permitted(&root, b"cfg"), Err(Error::AuthOldRevision));
     // Two changes that were proposed together both pass.
     assert_eq!(store.is_admin_permitted(&root), Ok(()));
-    // A member that is behind may meet a revision from its future.
+    // A lagging member may see a newer revision than its own.
     let ahead = AuthInfo { revision: store.revision() + 1, ..u };
     assert_eq!(store.is_range_permitted(&ahead, b"cfg", b""), Ok(()));
 }
 
 #[test]
-fn a4_everything_passes_while_auth_is_off() {
+fn everything_passes_while_auth_is_off() {
     let mut store = store();
     store.disable();
     let nobody = AuthInfo::default();
@@ -82,7 +82,7 @@ fn a4_everything_passes_while_auth_is_off() {
 }
 
 #[test]
-fn a7_root_may_do_everything_and_others_only_what_they_were_given() {
+fn root_has_full_access_and_other_users_only_their_grants() {
     let mut store = store();
     store.user("admin", "p").unwrap();
     store.grant_role("admin", "root").unwrap();
@@ -98,7 +98,7 @@ fn a7_root_may_do_everything_and_others_only_what_they_were_given() {
 }
 
 #[test]
-fn a7_a_user_may_look_at_itself_and_its_own_roles() {
+fn a_user_may_read_itself_and_its_own_roles() {
     let mut store = store();
     store.role("other").unwrap();
     let u = store.who("u");
@@ -111,7 +111,7 @@ fn a7_a_user_may_look_at_itself_and_its_own_roles() {
 }
 
 #[test]
-fn a8_puts_and_deletes_need_read_too_for_the_old_value() {
+fn puts_and_deletes_with_prev_kv_also_need_read() {
     let store = store();
     let u = store.who("u");
     let with_prev = |key| PutRequest { prev_kv: true, ..put(key) };
@@ -137,7 +137,7 @@ fn a8_puts_and_deletes_need_read_too_for_the_old_value() {
 }
 
 #[test]
-fn a8_a_put_needs_write_on_every_key_of_its_lease() {
+fn a_put_needs_write_on_every_key_of_its_lease() {
     let store = store();
     let u = store.who("u");
     let keys = |id: i64| -> Vec<Bytes> {
@@ -162,7 +162,7 @@ fn a8_a_put_needs_write_on_every_key_of_its_lease() {
 }
 
 #[test]
-fn a8_a_txn_needs_all_compares_and_both_branches_however_deep() {
+fn a_txn_is_checked_on_all_compares_and_nested_branches() {
     let store = store();
     let u = store.who("u");
     let compare = |key: &'static str, range_end: &'static str| Compare {
@@ -203,7 +203,7 @@ fn a8_a_txn_needs_all_compares_and_both_branches_however_deep() {
 }
 
 #[test]
-fn a9_a_range_needs_the_union_of_all_roles() {
+fn a_range_is_checked_against_the_union_of_all_roles() {
     let mut store = store();
     for (role, permission) in [("a", read("b", "d")), ("b", read("d", "f")), ("c", write("f", "h"))]
     {
@@ -233,7 +233,7 @@ fn leak(text: &str) -> &'static str {
 }
 
 #[test]
-fn a9_the_recorded_ranges_are_decided_as_recorded() {
+fn range_checks_match_the_recording() {
     let store = store();
     let u = store.who("u");
     for (key, end, expected) in [
@@ -251,7 +251,7 @@ fn a9_the_recorded_ranges_are_decided_as_recorded() {
 }
 
 #[test]
-fn a14_a_permission_taken_away_before_the_write_in_the_log_denies_it() {
+fn a_revocation_earlier_in_the_log_denies_the_write() {
     let mut store = store();
     let header = RequestHeader { id: 1, username: "u".into(), auth_revision: store.revision() };
     let info = AuthInfo::from(&header);
@@ -263,7 +263,7 @@ fn a14_a_permission_taken_away_before_the_write_in_the_log_denies_it() {
 }
 
 #[test]
-fn a7_requests_of_the_auth_api_need_root_and_compacting_does_with_late_patches() {
+fn auth_requests_need_root_and_so_does_compaction_in_late_patches() {
     let store = store();
     let (u, root) = (store.who("u"), store.who("root"));
     let list =

@@ -33,7 +33,7 @@ fn a_hash_names_its_cost_and_salt() {
     assert!(hash.starts_with("$2a$05$"), "{hash}");
     assert!(verify("secret", &hash));
     assert_ne!(hash, hash_password("secret", 5, [0; 16]));
-    // A cost that bcrypt does not have is taken for the default.
+    // An invalid cost is replaced by the default.
     for cost in [0, 3, 32, u32::MAX] {
         assert!(hash_password("secret", cost, SALT).starts_with("$2a$04$"));
     }
@@ -61,7 +61,7 @@ fn the_log_carries_a_hash_and_no_password() {
 }
 
 #[test]
-fn a_hash_that_is_no_base64_is_refused_and_a_missing_one_is_made() {
+fn an_invalid_hash_is_rejected_and_a_missing_one_is_computed() {
     let mut store = AuthStore::with_root();
     let request = |name: &str, hashed: &str| AuthUserAddRequest {
         name: name.into(),
@@ -70,7 +70,7 @@ fn a_hash_that_is_no_base64_is_refused_and_a_missing_one_is_made() {
         ..Default::default()
     };
     assert_eq!(store.user_add(&request("u", "$2a$04$")), Err(Error::NoPasswordUser));
-    // As real 3.4's log has it, whatever member reads it.
+    // Real 3.4 logs cleartext passwords. Every member must derive the same hash.
     let mut other = store.clone();
     for store in [&mut store, &mut other] {
         store.user_add(&request("v", "")).unwrap();
@@ -81,7 +81,7 @@ fn a_hash_that_is_no_base64_is_refused_and_a_missing_one_is_made() {
 }
 
 #[test]
-fn a5_a_login_fails_with_etcds_texts() {
+fn a_failed_login_returns_etcds_messages() {
     let mut store = AuthStore::with_root();
     store.user_without_password("cert").unwrap();
     for (name, password, text) in [
@@ -99,7 +99,7 @@ fn a5_a_login_fails_with_etcds_texts() {
 }
 
 #[test]
-fn a13_a_token_is_sixteen_letters_and_the_index_of_its_login() {
+fn a_token_is_sixteen_letters_and_the_index_of_its_login() {
     let random = std::array::from_fn(|at| at as u8 * 17);
     let prefix = token_prefix(random);
     assert_eq!(prefix.len(), 16);
@@ -113,7 +113,7 @@ fn a13_a_token_is_sixteen_letters_and_the_index_of_its_login() {
 }
 
 #[test]
-fn a13_a_login_gives_a_token_that_use_keeps_alive() {
+fn using_a_token_resets_its_ttl() {
     let store = AuthStore::with_root();
     let mut tokens = SimpleTokens::default();
     let request = InternalAuthenticateRequest {
@@ -134,7 +134,7 @@ fn a13_a_login_gives_a_token_that_use_keeps_alive() {
 }
 
 #[test]
-fn a13_a_token_carries_the_revision_of_its_use() {
+fn a_token_resolves_to_the_current_auth_revision() {
     let mut store = AuthStore::with_root();
     let mut tokens = SimpleTokens::new(0);
     tokens.assign("t.1", "root", 0);
@@ -146,7 +146,7 @@ fn a13_a_token_carries_the_revision_of_its_use() {
 }
 
 #[test]
-fn a4_a_login_is_refused_and_a_token_not_read_while_auth_is_off() {
+fn logins_fail_and_tokens_are_ignored_while_auth_is_off() {
     let mut store = AuthStore::with_root();
     store.disable();
     let mut tokens = SimpleTokens::default();
@@ -157,7 +157,7 @@ fn a4_a_login_is_refused_and_a_token_not_read_while_auth_is_off() {
 }
 
 #[test]
-fn a3_no_token_is_nobody_and_an_unknown_one_is_invalid() {
+fn no_token_is_anonymous_and_an_unknown_token_is_invalid() {
     let store = AuthStore::with_root();
     let mut tokens = SimpleTokens::default();
     assert_eq!(store.info(&mut tokens, None, 0), Ok(None));
@@ -178,7 +178,7 @@ fn a_login_of_a_user_that_vanished_or_has_no_password_is_refused_at_apply() {
 }
 
 #[test]
-fn a13_deletion_a_new_password_and_disabling_end_tokens() {
+fn user_delete_password_change_and_auth_disable_invalidate_tokens() {
     let mut tokens = SimpleTokens::default();
     for (token, name) in [("a.1", "u"), ("b.2", "v"), ("c.3", "w"), ("d.4", "w")] {
         tokens.assign(token, name, 0);
@@ -218,7 +218,7 @@ fn a_certificates_common_name_is_the_user() {
     assert_eq!(alice, store.who("alice"));
     assert_eq!(store.is_put_permitted(&alice, b"k"), Err(Error::PermissionDenied));
     assert_eq!(store.is_put_permitted(&store.info_from_common_name("root"), b"k"), Ok(()));
-    // A certificate without a name is not nobody, but a user that does not exist.
+    // A certificate without a name is an unknown user, not an anonymous caller.
     let unnamed = store.info_from_common_name("");
     assert_ne!(unnamed, AuthInfo::default());
     assert_eq!(store.is_put_permitted(&unnamed, b"k"), Err(Error::PermissionDenied));

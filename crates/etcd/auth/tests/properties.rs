@@ -1,4 +1,4 @@
-//! What must hold for every sequence of requests, every set of ranges and all bytes.
+//! Property tests over random requests, permission ranges and bucket bytes.
 
 use std::collections::BTreeSet;
 
@@ -25,7 +25,7 @@ fn universe() -> Vec<Vec<u8>> {
     keys
 }
 
-/// What a pair on the wire means, key by key.
+/// The reference definition of a wire range, for one key.
 fn is_inside(key: &[u8], begin: &[u8], end: &[u8]) -> bool {
     match end {
         [] => key == begin,
@@ -79,7 +79,7 @@ proptest! {
                         && is_inside(one, &permission.key, &permission.range_end)
                 })
             });
-            // An empty range asks for nothing; its answer is etcd's own affair.
+            // An empty range contains no keys, so the model does not define its result.
             if !wanted.is_empty() {
                 let allowed = merged.allows(access, &key, &end);
                 prop_assert_eq!(allowed, every, "{:?} {:?} {:?}", access, key, end);
@@ -88,7 +88,7 @@ proptest! {
     }
 }
 
-/// One request; names are digits, so that they meet often.
+/// One request. Names are small numbers, so that they collide often.
 #[derive(Clone, Debug)]
 enum Step {
     AddUser(u8, bool),
@@ -193,7 +193,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(300))]
 
     #[test]
-    fn any_requests_leave_a_store_that_holds_together(
+    fn random_requests_preserve_the_store_invariants(
         steps in prop::collection::vec(step(), 0..60),
         late: bool,
     ) {
@@ -209,13 +209,13 @@ proptest! {
             }
             holds_together(&store)?;
         }
-        // A15, and at the same time: the merged permissions are those made from nothing.
+        // The buckets round-trip, and the cached permissions equal freshly built ones.
         let back = AuthStore::from_buckets(&borrowed(&store.buckets())).expect("its own");
         prop_assert_eq!(back.with_patches(patches), store);
     }
 
     #[test]
-    fn hostile_bytes_are_an_error_or_a_store_that_writes_them_again(
+    fn corrupted_buckets_are_rejected_or_round_trip(
         steps in prop::collection::vec(step(), 0..30),
         bucket in 0usize..3,
         pair in any::<prop::sample::Index>(),

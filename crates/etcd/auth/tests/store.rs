@@ -1,4 +1,4 @@
-//! Users, roles and the auth revision: what each request does and refuses.
+//! The effects and errors of each request on users, roles and the auth revision.
 
 use auth::{AuthStore, Error, Patches};
 use proto::Code;
@@ -8,7 +8,7 @@ use proto::etcdserverpb::*;
 use crate::support::{Short, read, readwrite, write};
 
 #[test]
-fn a1_every_change_counts_once_and_what_changes_nothing_does_not() {
+fn the_auth_revision_increases_once_per_effective_change() {
     let mut store = AuthStore::default();
     assert_eq!(store.revision(), 1);
     let expect = |store: &AuthStore, revision: u64| assert_eq!(store.revision(), revision);
@@ -46,12 +46,12 @@ fn a1_every_change_counts_once_and_what_changes_nothing_does_not() {
 }
 
 #[test]
-fn a2_enabling_needs_user_root_with_role_root() {
+fn enabling_needs_user_root_with_role_root() {
     let mut store = AuthStore::default();
     assert_eq!(store.enable(), Err(Error::RootUserNotExist));
     store.user("root", "p").unwrap();
     assert_eq!(store.enable(), Err(Error::RootRoleNotExist));
-    // The role may be granted before it exists (A12), and that is enough.
+    // The role may be granted before it exists, and that is enough.
     store.grant_role("root", "root").unwrap();
     assert_eq!(store.enable(), Ok(()));
     assert_eq!(store.enable(), Ok(()));
@@ -59,7 +59,7 @@ fn a2_enabling_needs_user_root_with_role_root() {
 }
 
 #[test]
-fn a6_names_must_not_be_empty_and_an_empty_password_is_one() {
+fn empty_names_are_rejected_and_empty_passwords_accepted() {
     let mut store = AuthStore::with_root();
     assert_eq!(store.user("", "p"), Err(Error::UserEmpty));
     assert_eq!(store.role(""), Err(Error::RoleEmpty));
@@ -69,7 +69,7 @@ fn a6_names_must_not_be_empty_and_an_empty_password_is_one() {
 }
 
 #[test]
-fn a6_a_new_password_for_a_user_without_one_is_not_kept() {
+fn a_password_change_is_ignored_for_a_no_password_user() {
     let mut store = AuthStore::with_root();
     store.user_without_password("u").unwrap();
     let before = store.revision();
@@ -79,7 +79,7 @@ fn a6_a_new_password_for_a_user_without_one_is_not_kept() {
 }
 
 #[test]
-fn a10_a_grant_replaces_the_type_of_the_same_range_and_keeps_the_list_sorted() {
+fn a_grant_replaces_the_type_of_the_same_range_and_keeps_the_order() {
     let mut store = AuthStore::default();
     store.role("r").unwrap();
     for permission in [read("m", ""), write("a", "c"), readwrite("z", "\0"), write("m", "")] {
@@ -90,22 +90,22 @@ fn a10_a_grant_replaces_the_type_of_the_same_range_and_keeps_the_list_sorted() {
 }
 
 #[test]
-fn a10_only_the_first_permission_on_a_key_is_compared() {
+fn only_the_first_permission_on_a_key_is_compared() {
     let mut store = AuthStore::default();
     store.role("r").unwrap();
     store.grant("r", read("a", "b")).unwrap();
     store.grant("r", read("a", "c")).unwrap();
-    store.grant("r", write("a", "c")).unwrap(); // the second of its key: stands beside it
+    store.grant("r", write("a", "c")).unwrap(); // not the first of its key: duplicated
     store.grant("r", write("a", "b")).unwrap(); // the first: replaced
     let expected = vec![write("a", "b"), read("a", "c"), write("a", "c")];
     assert_eq!(store.perms_of("r"), Ok(expected));
-    // A revoke takes all that are equal.
+    // A revoke removes all duplicates.
     store.revoke("r", "a", "c").unwrap();
     assert_eq!(store.perms_of("r"), Ok(vec![write("a", "b")]));
 }
 
 #[test]
-fn a10_a_grant_without_permission_or_of_an_empty_range_is_refused_by_late_patches() {
+fn a_grant_needs_a_permission_and_in_late_patches_a_valid_range() {
     let mut store = AuthStore::default();
     store.role("r").unwrap();
     let nothing = AuthRoleGrantPermissionRequest { name: "r".into(), perm: None };
@@ -122,7 +122,7 @@ fn a10_a_grant_without_permission_or_of_an_empty_range_is_refused_by_late_patche
 }
 
 #[test]
-fn a11_a_revoke_needs_the_exact_range() {
+fn a_revoke_needs_the_exact_range() {
     let mut store = AuthStore::default();
     store.role("r").unwrap();
     store.grant("r", read("a", "c")).unwrap();
@@ -135,7 +135,7 @@ fn a11_a_revoke_needs_the_exact_range() {
 }
 
 #[test]
-fn a11_deleting_a_role_takes_it_from_all_users() {
+fn deleting_a_role_revokes_it_from_all_users() {
     let mut store = AuthStore::default();
     for role in ["a", "b"] {
         store.role(role).unwrap();
@@ -150,7 +150,7 @@ fn a11_deleting_a_role_takes_it_from_all_users() {
 }
 
 #[test]
-fn a11_root_is_kept_while_auth_is_on() {
+fn root_cannot_be_removed_while_auth_is_on() {
     let mut store = AuthStore::with_root();
     assert_eq!(store.delete_user("root"), Err(Error::InvalidAuthMgmt));
     assert_eq!(store.delete_role("root"), Err(Error::InvalidAuthMgmt));
@@ -162,7 +162,7 @@ fn a11_root_is_kept_while_auth_is_on() {
 }
 
 #[test]
-fn a12_missing_and_existing_names_have_their_errors() {
+fn missing_and_duplicate_names_are_errors() {
     let mut store = AuthStore::default();
     store.user("u", "p").unwrap();
     store.role("r").unwrap();
@@ -182,7 +182,7 @@ fn a12_missing_and_existing_names_have_their_errors() {
 }
 
 #[test]
-fn a12_role_root_shows_everything_once_it_exists_and_in_recorded_releases_what_it_was_granted() {
+fn role_root_reports_full_access_only_in_late_patches() {
     let mut store = AuthStore::default();
     assert_eq!(store.perms_of("root"), Err(Error::RoleNotFound));
     store.role("root").unwrap();
@@ -195,7 +195,7 @@ fn a12_role_root_shows_everything_once_it_exists_and_in_recorded_releases_what_i
 }
 
 #[test]
-fn lists_are_sorted_whatever_came_first() {
+fn lists_are_sorted_regardless_of_insertion_order() {
     let mut store = AuthStore::default();
     for name in ["dave", "alice", "carol", "bob"] {
         store.user(name, "p").unwrap();
@@ -211,7 +211,7 @@ fn lists_are_sorted_whatever_came_first() {
 }
 
 #[test]
-fn clients_see_the_texts_of_the_table_and_one_raw_text() {
+fn errors_map_to_etcds_grpc_statuses() {
     for (error, code, text) in [
         (Error::UserNotFound, Code::FailedPrecondition, "etcdserver: user name not found"),
         (Error::UserAlreadyExist, Code::FailedPrecondition, "etcdserver: user name already exists"),

@@ -1,4 +1,4 @@
-//! etcd's own table for ranges of permissions.
+//! Runs the range permission cases taken from etcd's tests.
 
 use auth::{Access, AuthStore, RangePermissions, is_valid_permission_range};
 use proto::authpb::Role;
@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use crate::support::{Short, read, table};
 
-/// The wire's range end of a table's: null is open.
+/// Converts a table's range end to wire form: null is open-ended.
 fn open(end: &Value) -> &str {
     end.as_str().unwrap_or("\0")
 }
@@ -15,7 +15,7 @@ fn text(value: &Value) -> &str {
     value.as_str().expect("a string")
 }
 
-/// Both ways to the answer: the merged ranges alone, and a user of a store.
+/// Checks a case both against the merged ranges directly and through a store.
 fn is_allowed(case: &Value, end: &str) -> [bool; 2] {
     let pairs = case["perms"].as_array().expect("permissions");
     let permissions: Vec<_> =
@@ -38,7 +38,7 @@ fn is_allowed(case: &Value, end: &str) -> [bool; 2] {
 }
 
 #[test]
-fn range_permissions_are_etcds() {
+fn range_permissions_match_etcds_test_cases() {
     let Some(text_of_table) = table("auth_range_perm.jsonl") else { return };
     let (mut ran, mut failed) = (0, Vec::new());
     for line in text_of_table.lines() {

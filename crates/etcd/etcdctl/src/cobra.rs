@@ -1,7 +1,7 @@
-//! Finding a command as spf13/cobra does: past flags and their values, by unambiguous prefix, with
-//! suggestions for what is not there.
+//! Command lookup like spf13/cobra's: skips flags and their values, accepts unambiguous prefixes,
+//! and suggests alternatives for unknown commands.
 //!
-//! Left out: aliases, and the validators of arguments that etcd's tools do not use.
+//! Left out: aliases, and the argument validators that etcd's tools do not use.
 
 use proto::Profile;
 
@@ -17,7 +17,7 @@ const SHELLS: [&str; 4] = ["bash", "zsh", "fish", "powershell"];
 #[derive(Debug)]
 pub(crate) struct Command {
     pub(crate) name: &'static str,
-    /// What follows the name on the usage line.
+    /// The text after the name on the usage line.
     pub(crate) usage: &'static str,
     /// One line.
     pub(crate) short: &'static str,
@@ -57,7 +57,7 @@ impl Command {
     }
 }
 
-/// The way from the root to a command.
+/// The commands from the root down to a subcommand.
 pub(crate) type Path = Vec<&'static Command>;
 
 /// The last command of a path, which is never empty: it begins with the root.
@@ -109,8 +109,8 @@ pub(crate) fn find(
     }
 }
 
-/// Where the words stand that are neither flags nor their values. An unknown flag without `=` is
-/// taken to have a value.
+/// The indices of words that are neither flags nor flag values. An unknown flag without `=` is
+/// assumed to take a value.
 fn plain_words(args: &[String], flags: &FlagSet) -> Vec<usize> {
     let is_bool =
         |flag: Option<&golang::pflag::Flag>| flag.is_some_and(|flag| flag.spec.kind == Kind::Bool);

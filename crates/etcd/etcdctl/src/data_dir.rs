@@ -10,10 +10,10 @@ use crate::task;
 use golang::quote::quote;
 use golang::zap;
 
-/// How long a tool tries to get the lock on a database before it says that it waits.
+/// How long a tool waits for the database lock before printing a notice.
 const PATIENCE_US: u64 = 1_000_000;
 
-/// Go's `filepath.Join`: without a folder the rest stands alone.
+/// Go's `filepath.Join`. An empty `dir` yields `rest` alone.
 pub(crate) fn join(dir: &str, rest: &str) -> String {
     match dir.trim_end_matches('/') {
         "" if dir.is_empty() => rest.to_string(),
@@ -26,10 +26,10 @@ pub(crate) fn db(dir: &str) -> String {
     join(dir, "member/snap/db")
 }
 
-/// All files of a folder, as if they lay in the folder `to` of a data directory.
+/// Reads all files of `dir`, with paths under `to` relative to a data directory.
 ///
 /// # Errors
-/// Go's text, when it is not there.
+/// Go's message, when the directory does not exist.
 pub(crate) fn read_folder(files: &dyn Files, dir: &str, to: &str) -> Result<Vec<DiskFile>, String> {
     let names = files.list_dir(dir)?;
     let file = |name: String| {
@@ -39,8 +39,8 @@ pub(crate) fn read_folder(files: &dyn Files, dir: &str, to: &str) -> Result<Vec<
     names.into_iter().map(file).collect()
 }
 
-/// Waits for the lock on a database, with a line after a second; `hint` stands at the line's end. Since 3.7
-/// etcdutl gives up after `--timeout`: whether it has the lock.
+/// Waits for the database lock, printing a notice that ends in `hint` after a second. Since 3.7,
+/// etcdutl gives up after `--timeout`. Returns whether it got the lock.
 pub(crate) async fn lock(invocation: &Invocation<'_>, path: &str, hint: &str) -> bool {
     let system = invocation.system;
     let timeout_ns = u64::try_from(invocation.flags.duration_ns("timeout")).unwrap_or(0);
@@ -58,10 +58,10 @@ pub(crate) async fn lock(invocation: &Invocation<'_>, path: &str, hint: &str) ->
     true
 }
 
-/// The database as etcd opens it: a file that is not there yet is an empty one, where its folder is.
+/// Opens the database like etcd, creating an empty one if only its directory exists.
 ///
 /// # Errors
-/// Go's text.
+/// Go's message.
 pub(crate) fn open_or_create(files: &dyn Files, path: &str) -> Result<Bytes, String> {
     if files.stat(path).is_err() {
         let empty: [(&str, [(&str, &str); 0]); 0] = [];
@@ -83,7 +83,7 @@ pub(crate) fn console_line(
     invocation.stderr(zap::console_line(wall_us, level, place, message, fields));
 }
 
-/// What is left to see when the real tool panics: what it said, and Go's exit status.
+/// Imitates a panic of the real tool: prints the message and exits with Go's status.
 pub(crate) fn panic(invocation: &Invocation<'_>, why: &str) -> Exit {
     invocation.stderr(format!("panic: {why}\n\ngoroutine 1 [running]:\n"));
     Exit::silent(2)

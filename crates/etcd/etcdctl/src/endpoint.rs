@@ -1,8 +1,7 @@
-//! What an endpoint as given on the command line means to the dialler (clientv3's
-//! `ParseEndpoint`, Go's `net.Dial`), with gRPC's texts for those that cannot work.
+//! Parses endpoints for dialling (clientv3's `ParseEndpoint`, Go's `net.Dial`), with gRPC's
+//! messages for invalid ones.
 //!
-//! Left out: service names as ports, and name servers; a name that the host does not know is
-//! refused.
+//! Left out: service names as ports, and DNS. A name that the host does not know fails to resolve.
 
 use core::net::IpAddr;
 
@@ -38,13 +37,13 @@ impl Endpoint {
         Endpoint { host, address, secure }
     }
 
-    /// What gRPC says when nobody listens.
+    /// gRPC's message for a refused connection.
     pub(crate) fn refusal(&self, system: &dyn System) -> String {
         format!("transport: Error while dialing {}", refusal(system, &self.host))
     }
 }
 
-/// What Go's dialler says when nobody listens at `host:port`.
+/// Go's dial error when there is no listener at `host:port`.
 pub(crate) fn refusal(system: &dyn System, host: &str) -> String {
     let (name, port) = host.rsplit_once(':').unwrap_or((host, ""));
     let bare = name.trim_start_matches('[').trim_end_matches(']');
@@ -59,7 +58,7 @@ pub(crate) fn refusal(system: &dyn System, host: &str) -> String {
     }
 }
 
-/// Scheme and host; what is no URL is a host as it stands.
+/// Splits into scheme and host. Anything that is not a URL is a host.
 fn split(endpoint: &str) -> (&str, String) {
     let Some((scheme, rest)) = endpoint.split_once("://") else {
         return ("", endpoint.to_string());
@@ -106,7 +105,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn endpoints_dial_what_clientv3_dials() {
+    fn endpoints_are_parsed_like_clientv3() {
         for (endpoint, host, address) in [
             ("127.0.0.1:2379", "127.0.0.1:2379", "127.0.0.1:2379"),
             ("http://127.0.0.1:2379", "127.0.0.1:2379", "127.0.0.1:2379"),
@@ -121,7 +120,7 @@ mod tests {
     }
 
     #[test]
-    fn endpoints_that_cannot_work_say_why() {
+    fn invalid_endpoints_give_grpcs_errors() {
         for (endpoint, host, why) in [
             ("", "", "dial tcp: missing address"),
             ("a", "a", "dial tcp: address a: missing port in address"),
@@ -165,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn refusals_name_what_was_dialled() {
+    fn refusals_name_the_dialled_address() {
         for (endpoint, what) in [
             ("127.0.0.1:1", "dial tcp 127.0.0.1:1: connect: connection refused"),
             ("localhost:1", "dial tcp 127.0.0.1:1: connect: connection refused"),

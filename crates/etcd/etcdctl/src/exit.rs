@@ -1,5 +1,4 @@
-//! How a command ends before its time: etcdctl's exit statuses (`pkg/cobrautl`, section 1.2 of the
-//! formats reference) and the one line that goes with them.
+//! etcdctl's exit statuses (`pkg/cobrautl`) and the error line that accompanies them.
 
 /// An exit with a status and, mostly, an `Error: ...` line.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -19,7 +18,7 @@ impl Exit {
         Exit::with(1, line)
     }
 
-    /// No connection to speak of: 2.
+    /// A connection failure: 2.
     pub(crate) fn bad_connection(line: impl ToString) -> Self {
         Exit::with(2, line)
     }
@@ -44,7 +43,7 @@ impl Exit {
         Exit::with(128, line)
     }
 
-    /// Whatever there was to say has been said.
+    /// An exit without an error line, because the error is already printed.
     pub(crate) fn silent(code: i32) -> Self {
         Exit { code, line: None }
     }

@@ -1,12 +1,12 @@
-//! The files that etcdctl reads and writes: a contract, and its twin in memory.
+//! etcdctl's file system interface and an in-memory implementation.
 //!
-//! Errors are the whole of Go's text, such as `open PATH: no such file or directory`, with the path as
-//! it was given. Left out: owners, modes, links and open handles; a file is read and written whole.
+//! Errors are Go's full messages, such as `open PATH: no such file or directory`, with the path as
+//! given. Left out: owners, modes, links and open handles; files are read and written whole.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
-/// What stands at a path.
+/// The type of a file system entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FileKind {
     File { size_bytes: u64 },

@@ -1,5 +1,5 @@
-//! What every command takes from its global flags and the `ETCDCTL_` variables
-//! (`ctlv3/command/global.go`, `pkg/flags`): the client's configuration and the printer.
+//! Builds the client configuration and the printer from the global flags and `ETCDCTL_` variables
+//! (`ctlv3/command/global.go`, `pkg/flags`).
 
 use std::collections::BTreeSet;
 
@@ -18,8 +18,8 @@ use golang::time::{capnslog, iso8601_us, seconds};
 const PREFIX: &str = "ETCDCTL_";
 
 impl<'a> Invocation<'a> {
-    /// Everything between the flags and the first call, in the order in which the tool does it, for
-    /// that is the order of its errors.
+    /// Sets up the client and printer in the real tool's order, which determines the error
+    /// reported.
     pub(crate) fn client(&mut self) -> LocalFuture<'_, Result<(Client<'a>, Display), Exit>> {
         Box::pin(async move {
             let (config, display) = self.config_and_display().await?;
@@ -36,8 +36,8 @@ impl<'a> Invocation<'a> {
         Ok((self.with_tls(config)?, display))
     }
 
-    /// The deadline of one command, from now. Most commands start their clock before they read the
-    /// variables, so that `ETCDCTL_COMMAND_TIMEOUT` comes too late for them; that is so in 3.4.
+    /// The command's deadline, from now. As in 3.4, most commands take it before reading the
+    /// environment, so `ETCDCTL_COMMAND_TIMEOUT` does not affect them.
     pub(crate) fn deadline(&self) -> Deadline {
         Deadline::after_ns(self.system, self.flags.duration_ns("command-timeout"))
     }
@@ -85,7 +85,7 @@ impl<'a> Invocation<'a> {
                         let text = format!("conflicting environment variable {name} {why}");
                         self.log('C', &text);
                     }
-                    // The second bracket is etcd's.
+                    // The stray closing bracket is in etcd's message too.
                     _ => {
                         let trace = ",\"stacktrace\":\"go.etcd.io/etcd/pkg/v3/flags.verifyEnv\"";
                         let text = format!("conflicting environment variable {why})");
@@ -171,8 +171,8 @@ impl<'a> Invocation<'a> {
         })
     }
 
-    /// `--user name:password`, `--user name --password password`, or a question. Without a name or
-    /// without a password there is no login.
+    /// `--user name:password`, `--user name --password password`, or a password prompt. There is no
+    /// login if the name or password is empty.
     async fn login(&self) -> Result<Option<Login>, Exit> {
         let (user, password) = (self.flags.text("user"), self.flags.text("password"));
         if user.is_empty() {
@@ -197,9 +197,9 @@ impl<'a> Invocation<'a> {
         Ok(Config { tls: self.tls("")?, ..config })
     }
 
-    /// TLS as the flags `--cert`, `--key`, `--cacert` and `--insecure-transport` with this prefix
-    /// (`dest-` of make-mirror) want it; `None` leaves endpoints without a scheme in the clear.
-    /// Up to 3.5 verification can only be skipped where something else is said about TLS.
+    /// The TLS settings from `--cert`, `--key`, `--cacert` and `--insecure-transport` with this
+    /// prefix (`dest-` for make-mirror). With `None`, endpoints without a scheme use plaintext. Up
+    /// to 3.5, `--insecure-skip-tls-verify` takes effect only together with another TLS flag.
     pub(crate) fn tls(&self, prefix: &str) -> Result<Option<Tls>, Exit> {
         let name = |flag: &str| format!("{prefix}{flag}");
         let text = |flag: &str| self.flags.text(&name(flag));

@@ -1,7 +1,7 @@
-//! Help texts in the layout of each release. Up to 3.6 etcdctl has one of its own
-//! (`pkg/cobrautl/help.go`): NAME, USAGE, VERSION, COMMANDS, DESCRIPTION, OPTIONS, GLOBAL OPTIONS. From 3.7
-//! on it has cobra's, as etcdutl always had, with the commands in groups and the global flags in
-//! `etcdctl options`. The descriptions are the lab's own words.
+//! Help texts in each release's layout. Up to 3.6 etcdctl has a custom one
+//! (`pkg/cobrautl/help.go`): NAME, USAGE, VERSION, COMMANDS, DESCRIPTION, OPTIONS, GLOBAL OPTIONS.
+//! From 3.7 on it uses cobra's, like etcdutl, with grouped commands and the global flags in
+//! `etcdctl options`. The descriptions were written for the lab.
 
 use std::fmt::Write;
 
@@ -14,7 +14,7 @@ use golang::pflag::{Flag, FlagSet, Kind};
 use golang::usages::usages;
 use golang::{quote::quote, tabwriter};
 
-/// The commands of etcdctl 3.7 by what they are for.
+/// The command groups of etcdctl 3.7.
 const GROUPS: [(&str, &[&str]); 5] = [
     ("Key-value commands", &["compaction", "del", "get", "lease", "put", "txn", "watch"]),
     (
@@ -31,13 +31,13 @@ fn has_groups(path: &[&'static Command], profile: Profile) -> bool {
     path[0].name == ROOT.name && profile >= Profile::V3_7
 }
 
-/// Whether a flag is told of in `etcdctl options` alone.
+/// Whether a flag is listed only in `etcdctl options`.
 fn is_hidden(path: &[&'static Command], profile: Profile, flag: &Flag) -> bool {
     has_groups(path, profile)
         && (path.len() == 1 || ROOT.persistent.iter().any(|spec| spec.name == flag.spec.name))
 }
 
-/// What `--help` and `help` say of the last command of `path`.
+/// The output of `--help` and `help` for the last command of `path`.
 pub(crate) fn help(path: &[&'static Command], flags: &FlagSet, profile: Profile) -> String {
     let usage = usage(path, flags, profile);
     if !has_groups(path, profile) {
@@ -57,7 +57,7 @@ pub(crate) fn options(profile: Profile) -> String {
     format!("The following options can be passed to any command:\n\n{list}")
 }
 
-/// How the last command of `path` is called, which a usage error prints too.
+/// The usage text of the last command of `path`, also printed after a usage error.
 pub(crate) fn usage(path: &[&'static Command], flags: &FlagSet, profile: Profile) -> String {
     if path[0].name != ROOT.name || has_groups(path, profile) {
         return usual(path, flags, profile);
@@ -99,7 +99,7 @@ pub(crate) fn usage(path: &[&'static Command], flags: &FlagSet, profile: Profile
     tabwriter::align(&text)
 }
 
-/// The same as cobra itself has it.
+/// The usage text in cobra's default layout.
 fn usual(path: &[&'static Command], flags: &FlagSet, profile: Profile) -> String {
     let command = leaf(path);
     let name = full_name(path);
@@ -126,7 +126,7 @@ fn usual(path: &[&'static Command], flags: &FlagSet, profile: Profile) -> String
     } else {
         push(&mut text, format_args!("  {}\n", usage_line(path)));
     }
-    // What a root's own persistent flags are to pflag, they are to its help.
+    // The root lists its persistent flags as local flags.
     let is_root = path.len() == 1;
     for (heading, inherited) in [("Flags", false), ("Global Flags", true)] {
         let of_this = |flag: &&Flag| {
@@ -154,7 +154,7 @@ fn usage_line(path: &[&'static Command]) -> String {
     format!("{}{gap}{usage} [flags]", full_name(path))
 }
 
-/// Every command that does something, by name, groups spelled out.
+/// Lists every leaf command by its full name, sorted.
 fn commands(command: &Command, profile: Profile, indent: &str, prefix: &str) -> String {
     let mut children: Vec<&Command> = command.children_in(profile).collect();
     children.sort_by_key(|child| child.name);

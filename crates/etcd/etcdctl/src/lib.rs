@@ -1,16 +1,15 @@
-//! etcdctl as of 3.4.23 and 3.5.1, to the letter: flags, commands, printers, error lines, exit
-//! statuses; as of 3.3 and 3.6 after their source; and etcdutl, which came with 3.5. Which release it is
-//! comes with the [`System`], which of etcdctl's two APIs with `ETCDCTL_API`.
+//! etcdctl and etcdutl (from 3.5 on), with the flags, commands, output, errors and exit statuses of
+//! each release. The [`System`] selects the release, and `ETCDCTL_API` the API version.
 //!
-//! [`run`] is one process: words in, an exit status out, everything else through a [`System`].
-//! There is no state outside of it. Layers, from the outside: `process` (environment, command
-//! tree, usage errors), `commands` (one file each), `client` (clientv3: endpoints, deadlines,
-//! retries, watches, leases, recipes), `printers` (one file per `-w` format). `pflag`, `cobra`,
-//! `help`, `table` and `go` stand for the libraries whose texts show. `v2` is a tool of its own, which
-//! shares little more than `go` with the rest. `memory` is a system for tests.
+//! [`run`] is one process: it takes arguments, returns an exit status, and does all I/O through a
+//! [`System`]. There is no global state. The layers, from the outside in: `process` (environment,
+//! command tree, usage errors), `commands` (one file each), `client` (clientv3: endpoints,
+//! deadlines, retries, watches, leases, recipes) and `printers` (one file per `-w` format).
+//! `cobra`, `help`, `table` and crate `golang` replace the Go libraries whose output is visible.
+//! `v2` is the largely separate tool for the v2 API. `memory` is a system for tests.
 //!
-//! Left out so far, and answered honestly when used: completion, transformers of `migrate`, DNS
-//! discovery, and gRPC's own log lines under `--debug`.
+//! Left out: completion for shells other than bash, `migrate --transformer` and DNS discovery,
+//! which report that they are unsupported, and gRPC's log lines under `--debug`.
 
 mod client;
 mod cobra;

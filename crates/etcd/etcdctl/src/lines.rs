@@ -1,5 +1,5 @@
-//! How the tool reads lines: their words, and what the words of `watch` mean. Public for the tables
-//! that others have written about it.
+//! The parsers for interactive lines and `watch` arguments, public so that etcd's test cases can be
+//! run against them.
 
 pub use crate::commands::line::words;
 pub use crate::commands::watch_args::{Options, Wanted, from_command_line, from_line};

@@ -1,6 +1,5 @@
-//! A system in memory: scripted calls, streams, programs and signals, and a clock that jumps to the
-//! next thing due. Its twin in the lab is the host's process; this one exists so that tests need
-//! neither.
+//! An in-memory system for tests, with scripted calls, streams, programs and signals, and a clock
+//! that jumps to the next event. In the lab, the host's process plays this role.
 
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
@@ -29,7 +28,7 @@ pub struct Call<'c> {
 /// How [`Memory`] answers a call: after this many microseconds (`None` is never), with this.
 pub type Answer = (Option<u64>, Result<Bytes, CallError>);
 
-/// What a scripted server hears on a stream.
+/// An event that a scripted server receives on a stream.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Heard {
     Opened,
@@ -38,10 +37,10 @@ pub enum Heard {
     Closed,
 }
 
-/// What a scripted server says on a stream from then on, each after so many microseconds.
+/// A scripted server's replies on a stream, each with a delay in microseconds.
 pub type Said = Vec<(u64, Result<Option<Bytes>, CallError>)>;
 
-/// What a program does: how long it runs, what it writes to standard output, how it ends.
+/// A scripted program's running time, standard output and exit.
 pub type Played = (u64, Vec<u8>, Ended);
 
 type Server<'s> = Box<dyn Fn(&Call<'_>) -> Answer + 's>;
@@ -52,18 +51,18 @@ type Programs<'s> = Box<dyn Fn(&[String], &[(String, String)]) -> Played + 's>;
 pub struct Memory<'s> {
     pub profile: Profile,
     pub env: Vec<(String, String)>,
-    /// What is left to read at once.
+    /// Standard input that is available immediately.
     pub stdin: RefCell<Vec<u8>>,
     /// Lines that will be typed, each at its time; the end of input comes after the last.
     pub typed: RefCell<VecDeque<(u64, Vec<u8>)>>,
-    /// Signals, each at its time. One that nobody waits for stays until somebody does.
+    /// Signals with their times. A signal stays pending until the process waits for one.
     pub signals: RefCell<VecDeque<(u64, Signal)>>,
     pub files: MemoryFiles,
     /// Until then another process holds the lock on every database.
     pub locked_until_us: u64,
-    /// What was written to standard output.
+    /// The captured standard output.
     pub stdout: RefCell<Vec<u8>>,
-    /// What was written to standard error.
+    /// The captured standard error.
     pub stderr: RefCell<Vec<u8>>,
     /// Standard output and error in the order written, as a terminal shows them.
     pub terminal: RefCell<Vec<u8>>,
@@ -306,7 +305,7 @@ struct MemoryStream<'a, 's> {
     address: String,
     method: &'static str,
     metadata: Metadata,
-    /// What is still to come, in the order of its times.
+    /// The pending replies, in time order.
     said: RefCell<Vec<Due>>,
 }
 

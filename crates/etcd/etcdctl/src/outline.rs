@@ -1,5 +1,5 @@
-//! What could follow some words of a line: the commands and flags of the tool's own tables, for
-//! completion and for whoever explains a line. Nothing here runs.
+//! Looks up the commands and flags that can follow a partial command line, for completion and
+//! explanations. No command is executed.
 
 use proto::Profile;
 
@@ -11,14 +11,14 @@ use crate::tree_utl;
 use crate::v2;
 use golang::pflag::{FlagSet, Kind};
 
-/// Which of the tool's two interfaces the words are for.
+/// The API version that the words are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Api {
     V2,
     V3,
 }
 
-/// Where some words lead.
+/// The position in the command tree after some words.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Place {
     /// The full names of the commands, such as `member` and `add`; empty for the tool itself.
@@ -51,9 +51,9 @@ pub struct FlagLine {
     pub takes_value: bool,
 }
 
-/// The interface that a value of `ETCDCTL_API` asks for; None for one that there is not.
+/// The API that a value of `ETCDCTL_API` selects; `None` if it is invalid.
 pub fn api(profile: Profile, value: Option<&str>) -> Option<Api> {
-    // Section 1.1 of the formats reference: up to 3.3 the old API is the default, in 3.6 it is gone.
+    // v2 is the default up to 3.3 and is removed in 3.6.
     match value.unwrap_or_default() {
         "" if profile <= Profile::V3_3 => Some(Api::V2),
         _ if profile >= Profile::V3_6 => Some(Api::V3),
@@ -63,7 +63,7 @@ pub fn api(profile: Profile, value: Option<&str>) -> Option<Api> {
     }
 }
 
-/// Where the words after `etcdctl` lead. None: to something that the tool does not have.
+/// The position after the words that follow `etcdctl`; `None` for an unknown command or flag.
 pub fn place(profile: Profile, api: Api, words: &[String]) -> Option<Place> {
     match api {
         Api::V3 => place_below(&ROOT, profile, words),
@@ -71,7 +71,7 @@ pub fn place(profile: Profile, api: Api, words: &[String]) -> Option<Place> {
     }
 }
 
-/// Where the words after `etcdutl` lead, in releases that have it.
+/// The position after the words that follow `etcdutl`, in releases that have it.
 pub fn place_etcdutl(profile: Profile, words: &[String]) -> Option<Place> {
     if profile < Profile::V3_5 {
         return None;
@@ -130,7 +130,7 @@ fn value_of(flags: &FlagSet, word: &str) -> Option<Option<&'static str>> {
         let flag = flags.find(name)?;
         return Some(if long.contains('=') { None } else { waits(flag) });
     }
-    // Shorthands stand together; the first that takes a value takes the rest.
+    // Shorthands can be combined; the first that takes a value consumes the rest.
     let mut shorts = word[1..].chars();
     while let Some(short) = shorts.next() {
         let flag = flags.find_short(short)?;
@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn words_lead_through_the_tables_of_both_apis() {
+    fn command_lines_resolve_in_both_apis() {
         let place = at(Api::V3, "--endpoints a:1 member add -w json n1").expect("it is there");
         assert_eq!((place.path.as_slice(), place.args), (&["member", "add"][..], 1));
         assert!(place.flags.iter().any(|flag| flag.name == "peer-urls" && flag.takes_value));
@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_there_leads_nowhere() {
+    fn unknown_commands_and_flags_do_not_resolve() {
         for line in ["set", "member ad-d", "get --prefx", "get -k", "--nosuch get"] {
             assert_eq!(at(Api::V3, line), None, "{line}");
         }

@@ -1,5 +1,5 @@
-//! One run of the tool: which API, which command, what becomes of its errors
-//! (`etcdctl/main.go`, `ctlv3/ctl.go` and cobra's `ExecuteC`).
+//! One run of the tool: selects the API and the command, and reports errors (`etcdctl/main.go`,
+//! `ctlv3/ctl.go` and cobra's `ExecuteC`).
 
 use proto::Profile;
 
@@ -17,10 +17,10 @@ use golang::quote::quote;
 /// A command about to run.
 pub(crate) struct Invocation<'a> {
     pub(crate) system: &'a dyn System,
-    /// What the command does.
+    /// The command's action.
     pub(crate) run: Run,
     pub(crate) flags: FlagSet,
-    /// The words that are no flags.
+    /// The positional arguments.
     pub(crate) args: Vec<String>,
     /// All words but the command's name, as they came.
     pub(crate) words: Vec<String>,
@@ -46,8 +46,8 @@ impl Invocation<'_> {
 /// usage), 2 (no connection), 3 (bad input), 4 (no such format or value), 5 (a watch that ended),
 /// 128 (wrong arguments), or that of the program that `lock` ran.
 pub async fn run(system: &dyn System, args: &[String]) -> i32 {
-    // Section 1.1 of the formats reference: up to 3.3 the old API is the default; in 3.6 it is gone, and
-    // the variable is one that nobody knows.
+    // v2 is the default up to 3.3. In 3.6 it is removed and `ETCDCTL_API` is an unrecognised
+    // variable.
     let (profile, wanted) = (system.profile(), api_version(system));
     match wanted.as_str() {
         "" if profile <= Profile::V3_3 => return Box::pin(v2::run(system, args)).await,
@@ -91,7 +91,7 @@ fn api_version(system: &dyn System) -> String {
         .unwrap_or_default()
 }
 
-/// Says that the real tool has `what` and the lab has not.
+/// Reports that the lab does not implement a feature of the real tool.
 pub(crate) fn not_yet(system: &dyn System, what: &str) -> i32 {
     system.print(true, format!("etcdctl: {what}: not in this lab yet\n").as_bytes());
     1
@@ -105,7 +105,7 @@ fn end(system: &dyn System, result: Result<(), Exit>) -> i32 {
     exit.code
 }
 
-/// What cobra has told. Up to 3.5, and in etcdutl always, the tool tells it once more.
+/// The exit for an error that cobra has printed. etcdutl, and etcdctl up to 3.5, print it again.
 fn said(system: &dyn System, root: &'static Command, why: String) -> Exit {
     let once = root.name == ROOT.name && system.profile() >= Profile::V3_6;
     if once { Exit::silent(1) } else { Exit::error(why) }
@@ -145,8 +145,8 @@ async fn execute(system: &dyn System, path: Path, words: &[String]) -> Result<()
     commands::run(Invocation { system, run: command.run, flags, args, words, tool }).await
 }
 
-/// cobra prints the error and the usage; up to 3.6 etcdctl's usage goes past cobra to standard output,
-/// which leaves an empty line.
+/// cobra prints the error and the usage. Up to 3.6 etcdctl writes its usage directly to standard
+/// output, so cobra prints only an empty line.
 fn wrong_usage(
     system: &dyn System,
     path: &[&'static Command],

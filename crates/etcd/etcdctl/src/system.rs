@@ -1,9 +1,9 @@
-//! What etcdctl needs from whoever runs it: environment, standard streams, files, a clock, signals,
-//! other programs, calls and streams.
+//! etcdctl's interface to its host: environment, standard streams, files, a clock, signals, other
+//! programs, and gRPC calls and streams.
 //!
-//! The real tool gets these from the operating system and from grpc-go. Here they come through
-//! [`System`], so that the same commands run in the lab (virtual time, virtual network), natively,
-//! and in tests against [`Memory`](crate::memory::Memory). Files have a trait of their own.
+//! The real tool gets these from the operating system and grpc-go. Here they come through
+//! [`System`], so that the same commands run in the lab (virtual time and network), natively, and
+//! in tests against [`Memory`](crate::memory::Memory). Files have a separate trait.
 
 use std::future::Future;
 use std::pin::Pin;
@@ -13,7 +13,7 @@ use proto::{Metadata, Profile, Release, Status};
 
 use crate::files::Files;
 
-/// A future that lives on one thread and needs no waker: whoever runs it polls the whole tree.
+/// A single-threaded future that needs no waker, because the executor polls the whole tree.
 pub type LocalFuture<'a, T> = Pin<Box<dyn Future<Output = T> + 'a>>;
 
 /// How a call can fail.
@@ -21,7 +21,7 @@ pub type LocalFuture<'a, T> = Pin<Box<dyn Future<Output = T> + 'a>>;
 pub enum CallError {
     /// The server answered with an error.
     Status(Status),
-    /// Nobody listens at the address; nothing was sent.
+    /// The connection was refused; nothing was sent.
     Refused,
     /// The connection broke while the call was open; whether it took effect is unknown.
     ConnectionLost,
@@ -34,7 +34,7 @@ pub enum Signal {
     Terminate,
 }
 
-/// How a program that etcdctl started came to its end.
+/// How a child process ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Ended {
     /// It returned this exit status.
@@ -58,7 +58,7 @@ pub trait Stream {
 
 /// The host of one etcdctl process.
 ///
-/// All times are virtual. Dropping a future that a method returned cancels what it waits for.
+/// All times are virtual. Dropping a future that a method returned cancels its operation.
 /// Implementations must resolve futures only in an order that their own inputs determine.
 pub trait System {
     /// The release whose etcdctl this is.
@@ -84,7 +84,7 @@ pub trait System {
     fn wall_us(&self) -> u64;
     /// Resolves `us` microseconds from now.
     fn sleep_us(&self, us: u64) -> LocalFuture<'_, ()>;
-    /// The address in numbers of another machine's name, if this host knows it. Calls may have the name.
+    /// Resolves a host name to an IP address, if it is known. Calls accept names directly.
     fn resolve(&self, _name: &str) -> Option<String> {
         None
     }
@@ -96,7 +96,7 @@ pub trait System {
         metadata: Metadata,
         request: Bytes,
     ) -> LocalFuture<'a, Result<Bytes, CallError>>;
-    /// Opens a stream; whether anybody listens shows in its `next`.
+    /// Opens a stream. A connection failure is reported by its `next`.
     fn open<'a>(
         &'a self,
         address: &str,
@@ -113,15 +113,15 @@ pub trait System {
     -> LocalFuture<'a, Ended>;
     /// The files of the process's host.
     fn files(&self) -> &dyn Files;
-    /// Resolves once no other process holds the lock on a database at `path`, at once for any other
-    /// file. What is read of the file afterwards is what it was left as.
+    /// Resolves once no other process holds the lock on the database at `path`, or immediately for
+    /// any other file. Later reads see the holder's final writes.
     fn lock_file<'a>(&'a self, path: &'a str) -> LocalFuture<'a, ()>;
     /// Sixty-four random bits from the session's seed.
     fn random_u64(&self) -> u64;
 }
 
-/// Asks for a line that a terminal does not show (`speakeasy`): the end of input is an empty one. What
-/// should hide it, `stty`, complains where nobody types.
+/// Prompts for a line without echo (`speakeasy`); end of input gives an empty line. `stty`, which
+/// disables the echo, prints an error when standard input is not a terminal.
 pub(crate) async fn ask(system: &dyn System, prompt: &str) -> String {
     let hide = || {
         if !system.is_terminal() {

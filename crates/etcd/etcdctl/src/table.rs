@@ -8,11 +8,11 @@ use proto::Profile;
 
 /// The width beyond which a cell's words wrap, unless one word alone is wider.
 const WRAP_COLUMNS: usize = 30;
-/// What a line costs that is too long in spite of wrapping.
+/// The cost of a line that is too long despite wrapping.
 const OVERLONG_PENALTY: usize = 100_000;
 
-/// What lines are made of: the upright and the level one, then left end, crossing and right end of the
-/// lines above, below the headings, and at the foot.
+/// The border characters: vertical, horizontal, and the left end, crossing and right end of the
+/// top, heading and bottom rules.
 struct Lines {
     upright: char,
     level: &'static str,
@@ -88,7 +88,7 @@ fn title(heading: &str) -> String {
 /// A cell as it is drawn.
 struct Cell {
     lines: Vec<String>,
-    /// What its column must have; more than the longest line if it was wrapped.
+    /// The column width that it needs, which may exceed its longest line if it was wrapped.
     width: usize,
 }
 
@@ -108,8 +108,8 @@ fn wrap(cell: &str) -> Cell {
     Cell { lines, width }
 }
 
-/// Breaks words into lines so that the squares of the blanks at the ends of all lines but the last
-/// are least (Knuth's raggedness), found from the end.
+/// Breaks words into lines with minimum raggedness (Knuth): the sum of squared trailing space on
+/// all lines but the last. Computed backwards from the end.
 fn break_lines<'a, 'w>(words: &'w [&'a str], limit: usize) -> Vec<&'w [&'a str]> {
     let length = |from: usize, to: usize| {
         words[from..to].iter().map(|word| columns(word)).sum::<usize>() + (to - from - 1)

@@ -1,7 +1,7 @@
-//! Waiting for several things at once, without a runtime and without wakers.
+//! Future combinators that need no runtime and no wakers: the executor polls the whole tree.
 //!
-//! Everything is polled in a fixed order, so what finishes at one instant finishes in the order in
-//! which it was started. What it leaves out: wakers; the executor polls the whole tree.
+//! Futures are polled in a fixed order, so those that finish at the same instant do so in the order
+//! in which they were started.
 
 use std::cell::{Cell, RefCell};
 use std::future::{Future, poll_fn};
@@ -10,13 +10,12 @@ use std::task::Poll;
 
 use crate::system::LocalFuture;
 
-/// Counts what futures of one tree do for each other, so that a combinator knows that another round
-/// of polling will find something new.
+/// A change counter shared by the futures of one tree. A combinator polls again if it has advanced.
 #[derive(Debug, Default)]
 pub(crate) struct Stir(Cell<u64>);
 
 impl Stir {
-    /// Something was put where another future looks.
+    /// Records a change to state that another future reads.
     pub(crate) fn note(&self) {
         self.0.set(self.0.get().wrapping_add(1));
     }
@@ -53,8 +52,8 @@ pub(crate) async fn all<T>(mut work: Vec<LocalFuture<'_, T>>) -> Vec<T> {
     done
 }
 
-/// The result of `work`, with what stands in `crew` running beside it: more may join while it runs,
-/// and one that ends with an error ends all.
+/// Runs `work` concurrently with the futures in `crew`, to which more may be added meanwhile. The
+/// first error ends all of them.
 pub(crate) async fn with_crew<'f, T, E>(
     stir: &Stir,
     crew: &RefCell<Vec<LocalFuture<'f, Result<(), E>>>>,
@@ -91,7 +90,7 @@ pub(crate) async fn with_crew<'f, T, E>(
     .await
 }
 
-/// The result of `work`, with `background` running beside it. Boxed, so that there is one of it.
+/// Runs `work` concurrently with `background`. The futures are boxed to limit monomorphisation.
 pub(crate) async fn beside<'f, T>(
     stir: &Stir,
     mut background: LocalFuture<'f, ()>,

@@ -1,5 +1,5 @@
-//! The tree of commands with their flags: names, arguments and defaults are 3.4.23's, the
-//! descriptions the lab's own words. The order is that of registration, which shows in suggestions.
+//! etcdctl's commands and flags. Names, arguments and defaults follow upstream; the descriptions
+//! were written for the lab. Commands are in registration order, which is visible in suggestions.
 
 use proto::Profile;
 
@@ -60,7 +60,7 @@ pub(crate) const fn group(
 }
 
 impl Command {
-    /// What the help's usage says follows the name.
+    /// Sets the text after the name on the usage line.
     const fn using(mut self, usage: &'static str) -> Self {
         self.usage = usage;
         self
@@ -196,7 +196,7 @@ const DEFRAG: &[Spec] = &[
         .until(Profile::V3_5),
 ];
 
-/// Also of the lines of `watch -i`.
+/// The flags of `watch`, also accepted on the lines of `watch -i`.
 pub(crate) const WATCH: &[Spec] = &[
     Spec::new("interactive", Bool, "false", "take watches line by line").short('i'),
     Spec::new("prefix", Bool, "false", "all keys that begin with KEY"),
@@ -303,7 +303,7 @@ pub(crate) static ROOT: Command = Command {
     releases: Releases::ALL,
 };
 
-/// What a line of `txn` may begin with.
+/// The commands allowed on a line of `txn`.
 pub(crate) static OPERATIONS: Command = Command {
     name: "",
     usage: "",

@@ -1,5 +1,5 @@
-//! The tree of etcdutl's commands with their flags (`etcdutl/etcdutl`): names, arguments and defaults are
-//! those of 3.5.1 and of 3.6, the descriptions the lab's own words.
+//! etcdutl's commands and flags (`etcdutl/etcdutl`). Names, arguments and defaults follow upstream;
+//! the descriptions were written for the lab.
 
 use proto::Profile;
 

@@ -1,5 +1,4 @@
-//! `check perf` and `check datascale` over scripted servers: the pace, the limits that decide, what is
-//! printed and what is left behind.
+//! `check perf` and `check datascale` against scripted servers: rate, limits, output and clean-up.
 
 #![allow(clippy::unwrap_used)]
 
@@ -19,7 +18,7 @@ fn encode(message: &impl Message) -> Bytes {
     Bytes::from(message.encode_to_vec())
 }
 
-/// A server whose write number `n` takes so long; `None` is an error.
+/// A server where write number `n` takes `took_us(n)`; `None` makes it fail.
 fn server<'s>(
     writes: &'s Cell<u64>,
     took_us: impl Fn(u64) -> Option<u64> + 's,
@@ -59,7 +58,8 @@ fn server<'s>(
     }
 }
 
-/// The status, all lines that stand for themselves, the last state of the bar, and the seconds it took.
+/// Returns the status, the output lines, the bar's last state, the seconds taken and the write
+/// count.
 fn run(
     words: &str,
     took_us: impl Fn(u64) -> Option<u64>,
@@ -130,7 +130,7 @@ fn errors_are_counted_and_fail_it() {
 }
 
 #[test]
-fn datascale_writes_as_fast_as_it_goes_and_reads_the_memory() {
+fn datascale_writes_at_full_speed_and_reports_memory() {
     let (status, lines, bar, seconds, writes) =
         run("check datascale --load small", |_| Some(10 * MS_US));
     let expected = [
@@ -142,7 +142,7 @@ fn datascale_writes_as_fast_as_it_goes_and_reads_the_memory() {
 }
 
 #[test]
-fn keys_that_are_there_and_memory_that_is_not_stop_it() {
+fn existing_keys_or_a_missing_memory_metric_abort_the_check() {
     let found = |call: &Call<'_>| match call.method {
         method::kv::RANGE => {
             let kvs = vec![KeyValue::default()];

@@ -1,5 +1,4 @@
-//! How calls go wrong: what is printed, after how long, with which status, and how often a server
-//! was asked. Times are virtual.
+//! Failing calls: their output, duration, exit status and number of attempts. Times are virtual.
 
 #![allow(clippy::unwrap_used)]
 
@@ -13,7 +12,7 @@ use crate::cluster::Member;
 
 const SECOND_US: u64 = 1_000_000;
 
-/// What one run did.
+/// The result of one run.
 struct Outcome {
     code: i32,
     took_us: u64,
@@ -148,7 +147,7 @@ fn errors_outside_etcds_table_show_their_status() {
 }
 
 #[test]
-fn the_warning_line_is_zaps() {
+fn the_retry_warning_has_zaps_format() {
     let outcome = run("get a --endpoints=http://127.0.0.1:2379", |_, _, _, _| {
         (Some(1_607_000), Err(CallError::Status(error::future_rev())))
     });
@@ -233,7 +232,7 @@ fn a_cluster_without_a_member_list_has_no_endpoints() {
 }
 
 #[test]
-fn a_format_that_a_reply_lacks_is_refused_after_the_call() {
+fn an_unsupported_output_format_fails_after_the_call() {
     let member = Member::new();
     for (args, line) in [
         ("put a 1 -w table", "Error: table not supported as output format"),
@@ -256,7 +255,7 @@ fn a_format_that_a_reply_lacks_is_refused_after_the_call() {
 }
 
 #[test]
-fn what_the_lab_lacks_is_said_honestly() {
+fn unimplemented_features_are_reported() {
     for (args, line) in [
         ("migrate --transformer=x", "etcdctl: migrate --transformer: not in this lab yet"),
         ("completion bash", "etcdctl: completion bash: not in this lab yet"),

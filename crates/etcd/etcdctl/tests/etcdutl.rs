@@ -1,4 +1,4 @@
-//! etcdutl as 3.5.1's prints, and what 3.6 has more and less of: on files in memory.
+//! etcdutl's output in 3.5.1, and the differences in 3.6, on in-memory files.
 
 #![allow(clippy::unwrap_used)]
 
@@ -11,7 +11,7 @@ use proto::Profile;
 
 const NEW: Profile = Profile::V3_6;
 
-/// The database of a new member of a release, without keys but with one.
+/// A member's database in the given release, with one key.
 fn db(profile: Profile) -> Bytes {
     let kv = proto::mvccpb::KeyValue {
         key: "a".into(),
@@ -65,7 +65,7 @@ fn fails(system: &Memory<'_>, line: &str, status: i32, error: &str) {
     assert_eq!(run(system, line), expected, "{line}");
 }
 
-/// Beside 3.5.1's own binary.
+/// Compared with the real 3.5.1 binary.
 #[test]
 fn usage_is_cobras_own() {
     let system = machine(Profile::V3_5);
@@ -103,9 +103,9 @@ fn usage_is_cobras_own() {
     assert_eq!((status, err.as_str()), (128, elsewhere));
 }
 
-/// Section 2, last row; N8.
+/// etcdutl prints no deprecation notice for `snapshot status`.
 #[test]
-fn a_file_is_described_without_a_word_of_deprecation() {
+fn snapshot_status_prints_no_deprecation_notice() {
     let system = machine(Profile::V3_5);
     let (status, out, err) = run(&system, "snapshot status d/member/snap/db");
     assert_eq!((status, err.as_str()), (0, ""));
@@ -123,9 +123,9 @@ fn a_file_is_described_without_a_word_of_deprecation() {
     assert!(out.ends_with("\"totalKey\":1,\"totalSize\":16384,\"version\":\"3.6.0\"}\n"), "{out}");
 }
 
-/// Beside 3.5.1's own binary; only the sizes are those of our files.
+/// Compared with the real 3.5.1 binary, except for the file sizes.
 #[test]
-fn a_directory_is_defragmented_once_nobody_holds_it() {
+fn defrag_waits_for_the_database_lock() {
     let mut system = machine(Profile::V3_5);
     let before = system.files.read_file("d/member/snap/db").unwrap();
     let (status, out, err) = run(&system, "defrag --data-dir d");
@@ -174,7 +174,7 @@ fn the_history_in_a_file_is_hashed() {
 }
 
 #[test]
-fn a_directory_is_made_fit_for_another_release() {
+fn migrate_changes_the_storage_version() {
     let system = machine(NEW);
     let version = |system: &Memory<'_>| {
         let out = run(system, "snapshot status d/member/snap/db").1;
@@ -200,9 +200,9 @@ fn a_directory_is_made_fit_for_another_release() {
     }
 }
 
-/// N7, with the words of the flags.
+/// `--bump-revision` and `--mark-compacted`.
 #[test]
-fn a_restored_revision_is_raised_and_what_was_before_is_compacted() {
+fn restore_bumps_the_revision_and_marks_it_compacted() {
     let system = machine(NEW);
     let restore = |rest: &str| {
         let file = "snapshot restore d/member/snap/db --skip-hash-check";
@@ -224,7 +224,7 @@ fn a_restored_revision_is_raised_and_what_was_before_is_compacted() {
     assert!(out.ends_with(", 1002, 1002\n"), "revision and compaction: {out}");
 }
 
-/// Beside 3.4.23's own binary: the copy of the database comes first, and nobody takes it away.
+/// Compared with the real 3.4.23 binary: the database is copied first and not removed on failure.
 #[test]
 fn a_restore_that_fails_leaves_its_directory_behind() {
     let system = machine(Profile::V3_4);
@@ -254,7 +254,7 @@ fn a_restore_that_fails_leaves_its_directory_behind() {
     assert!(system.files.stat("e").is_err());
 }
 
-/// Sections 2 and 18: who says what about the other tool.
+/// The notices in each tool that refer to the other.
 #[test]
 fn etcdctl_points_at_etcdutl() {
     let system = Rc::new(machine(Profile::V3_5));

@@ -1,5 +1,5 @@
-//! `make-mirror` between two scripted clusters: what is copied in which requests, what the flags of
-//! each release change, and how it ends.
+//! `make-mirror` between two scripted clusters: its requests, each release's flags, and how it
+//! ends.
 
 #![allow(clippy::unwrap_used)]
 
@@ -57,7 +57,8 @@ fn write(member: &Member, ops: &[(&str, &str)]) {
     member.serve("127.0.0.1:2379", method::kv::TXN, &txn.encode_to_vec()).1.unwrap();
 }
 
-/// Mirrors until `end_us`; the status if it ended, what was printed, what the other was sent.
+/// Mirrors until `end_us`. Returns the status if it ended, the output, and the destination's
+/// requests.
 fn mirror(
     member: &Member,
     profile: Profile,
@@ -122,8 +123,7 @@ fn a_compacted_revision_ends_it() {
     assert_eq!(ended, (Some(1), text.to_string(), Vec::new()));
 }
 
-/// Section 2 of the formats reference: 3.5 brought the destination's login, 3.6 `--rev` and
-/// `--max-txn-ops`.
+/// 3.5 added the destination's login; 3.6 added `--rev` and `--max-txn-ops`.
 #[test]
 fn flags_came_with_their_releases() {
     let flags = [

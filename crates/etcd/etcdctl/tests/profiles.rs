@@ -1,5 +1,4 @@
-//! What 3.3 and 3.6 have otherwise than the releases that were recorded: commands, flags, formats and
-//! texts. Each rule names the section of the formats reference or of etcd-semantics that it follows.
+//! Differences between releases in commands, flags, formats and messages.
 
 #![allow(clippy::unwrap_used)]
 
@@ -18,9 +17,9 @@ const OLD: Profile = Profile::V3_3;
 const NEW: Profile = Profile::V3_6;
 const NEWEST: Profile = Profile::V3_7;
 
-/// Status, standard output and standard error of one line over a scripted member; the API is the third.
+/// Runs one v3 command line against a scripted member. Returns the status, stdout and stderr.
 fn play(profile: Profile, line: &str) -> (i32, String, String) {
-    // From 3.4 on it needs no variable, and in 3.6 it is one too many.
+    // From 3.4 on the variable is not needed, and 3.6 warns about it.
     play_with(profile, line, if profile == OLD { "3" } else { "" })
 }
 
@@ -50,8 +49,7 @@ fn has(profile: Profile, command: &str) -> bool {
     }
 }
 
-/// Section 1.1: 3.3 speaks the old API unless it is told otherwise, 3.6 never does and only wonders at the
-/// variable.
+/// 3.3 defaults to API v2. 3.6 has no v2 and warns about `ETCDCTL_API`.
 #[test]
 fn each_release_has_its_default_api() {
     let versions = [
@@ -72,9 +70,8 @@ fn each_release_has_its_default_api() {
     assert_eq!(out, "etcdctl version: 3.6.17\nAPI version: 3.6\n");
 }
 
-/// Section 2, by the tags of each row.
 #[test]
-fn commands_came_and_went() {
+fn each_release_has_its_commands() {
     let spans = [
         ("member promote", Profile::V3_4, NEWEST),
         ("auth status", Profile::V3_5, NEWEST),
@@ -100,9 +97,8 @@ fn commands_came_and_went() {
     }
 }
 
-/// Sections 1.3 and 2.
 #[test]
-fn flags_came_and_went() {
+fn each_release_has_its_flags() {
     let spans = [
         ("get", "min-create-rev", NEW, NEWEST),
         ("get", "max-create-rev", NEW, NEWEST),
@@ -123,7 +119,7 @@ fn flags_came_and_went() {
         for profile in Profile::ALL {
             let (_, mut out, _) = play(profile, &format!("{command} --help"));
             if profile == NEWEST {
-                // 3.7 tells the flags that every command has in a place of their own.
+                // 3.7 lists the global flags in `etcdctl options`.
                 out += &play(profile, "options").1;
             }
             let there =
@@ -133,7 +129,7 @@ fn flags_came_and_went() {
     }
 }
 
-/// Section 1.6; the simple format has the same columns.
+/// The simple format has the same columns.
 #[test]
 fn tables_have_the_columns_of_their_release() {
     let heading = |profile, line: &str| -> Vec<String> {
@@ -178,9 +174,8 @@ fn tables_have_the_columns_of_their_release() {
     assert_eq!(heading(NEW, "endpoint hashkv -w table"), ["ENDPOINT", "HASH", "HASH REVISION"]);
 }
 
-/// Sections 1.4 and 1.5.
 #[test]
-fn fields_and_json_have_those_of_their_release() {
+fn fields_and_json_output_follow_the_release() {
     let names = |profile, line: &str| -> String {
         let (_, out, _) = play(profile, line);
         let name = |line: &str| Some(line.split('"').nth(1)?.to_string());
@@ -208,7 +203,6 @@ fn fields_and_json_have_those_of_their_release() {
     );
 }
 
-/// Section 2, row of `del`.
 #[test]
 fn a_range_is_not_deleted_without_a_warning_in_3_6() {
     let (_, out, err) = play(NEW, "del a c");
@@ -220,7 +214,7 @@ fn a_range_is_not_deleted_without_a_warning_in_3_6() {
     assert_eq!(play(Profile::V3_5, "del a c").2, "");
 }
 
-/// Section 2, row of `get`; section 1.2: 4 for a bad combination of bounds.
+/// An invalid combination of bounds exits with 4.
 #[test]
 fn bounds_on_revisions_are_sent_and_checked() {
     let asked = RefCell::new(RangeRequest::default());
@@ -244,9 +238,8 @@ fn bounds_on_revisions_are_sent_and_checked() {
     assert_eq!(play(NEW, "member list --consistency=x").0, 4);
 }
 
-/// Section 17 and row `downgrade`.
 #[test]
-fn downgrades_are_asked_for() {
+fn downgrade_commands_send_their_requests() {
     let serve = |call: &Call<'_>| {
         assert_eq!(call.method, method::maintenance::DOWNGRADE);
         let request = DowngradeRequest::decode(call.request).unwrap();
@@ -274,15 +267,14 @@ fn downgrades_are_asked_for() {
     assert_eq!(system.run(&["downgrade", "enable", "3.4"]), Some(1));
 }
 
-/// Row of `defrag`: 3.6 tells how long it took.
 #[test]
-fn defragmentation_tells_its_time_in_3_6() {
+fn defrag_reports_its_duration_in_3_6() {
     let line = "Finished defragmenting etcd member[127.0.0.1:2379]";
     assert_eq!(play(NEW, "defrag").1, format!("{line}. took 2.5ms\n"));
     assert_eq!(play(OLD, "defrag").1, format!("{line}\n"));
 }
 
-/// Section 1.3: the interceptor that warns came with the client of 3.4.
+/// The retry interceptor that logs warnings was added in 3.4.
 #[test]
 fn the_client_of_3_3_does_not_warn() {
     for (profile, warns) in [(OLD, false), (Profile::V3_4, true), (NEW, true)] {
@@ -291,7 +283,7 @@ fn the_client_of_3_3_does_not_warn() {
     }
 }
 
-/// Revisions the wrong way round are looked at last, and a largest one below zero is none.
+/// Reversed revision bounds are checked last, and a negative maximum means no bound.
 #[test]
 fn revisions_are_compared_after_everything_else_in_3_6() {
     let bad_feature = 4;

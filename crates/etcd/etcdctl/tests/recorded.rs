@@ -86,7 +86,7 @@ fn plain_lines_of_the_recordings_give_the_recorded_output() {
 
 struct Step {
     line: String,
-    /// What the here-document holds, or further lines of the command.
+    /// The here-document, or the command's continuation lines.
     more: String,
     code: i32,
     output: String,
@@ -148,7 +148,7 @@ impl Console {
         Console { profile, member, exported: Vec::new(), variables: BTreeMap::new() }
     }
 
-    /// Runs a line that is within reach; `None` for one that needs a shell.
+    /// Runs a line; `None` if it needs a real shell.
     fn play(&mut self, step: &Step) -> Option<(i32, String)> {
         let line = &step.line;
         if line.starts_with("for ") && line.contains('(') {
@@ -156,7 +156,7 @@ impl Console {
         }
         let mut output = String::new();
         let mut last = 0;
-        // What is within reach of a line runs in any case: later lines rest on it.
+        // Run the supported parts of a line regardless, because later lines depend on them.
         let mut whole = true;
         for command in unroll(line) {
             if let Some(assignment) = command.strip_prefix("export ") {
@@ -238,7 +238,7 @@ impl Console {
         Some((if piped { 0 } else { code }, kept))
     }
 
-    /// The tool's status, what a terminal would show, and standard output alone.
+    /// Returns the tool's status, its terminal output, and its standard output alone.
     fn etcdctl(
         &self,
         env: Vec<(String, String)>,
@@ -265,7 +265,7 @@ fn substitution(command: &str) -> Option<(&str, &str)> {
     Some((name, rest.strip_suffix(')')?))
 }
 
-/// What `printf` of one word or `echo` writes.
+/// The output of `echo`, or of `printf` with one argument.
 fn feed(command: &str) -> Option<String> {
     let (name, text) = command.split_once(' ')?;
     let quoted = text.strip_prefix('\'').and_then(|text| text.strip_suffix('\''));
@@ -289,7 +289,7 @@ fn without(command: &str, ending: &str) -> (String, bool) {
     }
 }
 
-/// The few filters that can be had in a line.
+/// Applies one of the few supported pipeline filters.
 fn filtered(text: &str, filter: &str) -> Option<String> {
     let mut lines: Vec<&str> = text.lines().collect();
     let words: Vec<&str> = filter.split(' ').collect();

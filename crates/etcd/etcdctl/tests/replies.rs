@@ -1,5 +1,5 @@
-//! What replies look like that no plain line of the recordings shows: membership, leadership, alarms,
-//! roles, and formats that lack them.
+//! Output that no plain line of the recordings covers: membership, leadership, alarms, roles and
+//! unsupported formats.
 
 #![allow(clippy::unwrap_used)]
 
@@ -81,7 +81,7 @@ fn check(profile: Profile, args: &str, code: i32, expected: &str) {
 }
 
 #[test]
-fn membership_changes_print_what_comes_next() {
+fn membership_changes_print_etcds_messages() {
     let (old, new) = (Profile::V3_4, Profile::V3_5);
     let added = "\
 Member               b2 added to cluster             cafe
@@ -102,7 +102,7 @@ ETCD_INITIAL_CLUSTER_STATE=\"existing\"
 }
 
 #[test]
-fn leadership_moves_by_the_endpoint_that_leads() {
+fn move_leader_is_sent_to_the_leaders_endpoint() {
     let moved = "Leadership transferred from a1 to b2\n";
     check(Profile::V3_4, "move-leader b2 --endpoints=127.0.0.1:1,127.0.0.1:2", 0, moved);
     let none = "Error: no leader endpoint given at [127.0.0.1:1]\n";

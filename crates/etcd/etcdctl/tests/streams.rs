@@ -1,5 +1,5 @@
-//! What the tool does on streams and between calls: watches that resume, leases that are renewed or
-//! lost, locks and elections with signals, tokens. Servers are scripted, times are virtual.
+//! Streaming and multi-call commands: resuming watches, lease keep-alives, locks and elections with
+//! signals, and tokens. Servers are scripted and times are virtual.
 
 #![allow(clippy::unwrap_used)]
 
@@ -115,7 +115,7 @@ fn a_watch_resumes_on_another_endpoint_after_the_last_event() {
 }
 
 #[test]
-fn a_watch_without_a_leader_or_permission_says_why() {
+fn a_watch_reports_a_missing_leader_or_permission() {
     type Script = fn() -> Said;
     let ends: [(&str, Script); 3] = [
         ("etcdserver: no leader", || {
@@ -247,13 +247,13 @@ fn a_lease_is_renewed_after_a_third_of_its_ttl_until_it_is_gone() {
     let line = "lease 0000000012345678 keepalived with TTL(9)\n";
     let end = "lease 0000000012345678 expired or revoked.\n";
     assert_eq!(text(&system.terminal), format!("{line}{line}{line}{end}"));
-    // Looked at every half second.
+    // The schedule is checked every half second.
     let expected = [0, 3_500_000, 7_000_000, 10_500_000];
     assert_eq!(*times.borrow(), expected);
 }
 
 #[test]
-fn a_lease_that_nobody_answers_for_is_lost_when_its_ttl_is_over() {
+fn a_lease_is_lost_after_its_ttl_without_a_response() {
     let times = RefCell::new(Vec::new());
     let system =
         Memory::serving(nobody).streaming(renewing(&times, |now_us| (now_us == 0).then_some(5)));
@@ -384,7 +384,7 @@ fn a_lock_is_held_until_a_signal_and_then_released() {
 }
 
 #[test]
-fn a_lock_waits_for_all_who_were_there_before() {
+fn a_lock_waits_for_all_earlier_waiters() {
     let queue = Queue::new(2);
     let signal = [(5 * SECOND_US, Signal::Interrupt)];
     let (code, output, _) = queue.run(&["lock", "q"], &signal);
@@ -394,7 +394,7 @@ fn a_lock_waits_for_all_who_were_there_before() {
 }
 
 #[test]
-fn a_signal_ends_the_wait_for_a_lock_and_gives_up_the_place() {
+fn a_signal_cancels_the_wait_for_a_lock_and_deletes_its_key() {
     let queue = Queue::new(2);
     let signal = [(SECOND_US / 2, Signal::Interrupt)];
     let (code, output, _) = queue.run(&["lock", "q"], &signal);
@@ -410,7 +410,7 @@ fn a_lock_is_lost_with_its_lease() {
 }
 
 #[test]
-fn a_locks_command_knows_the_lock_and_its_failure_is_the_tools() {
+fn a_lock_command_gets_the_lock_variables_and_its_failure_propagates() {
     let env = "[(\"ETCD_LOCK_KEY\", \"q/12345678\"), (\"ETCD_LOCK_REV\", \"9\")]";
     for (args, code, output) in [
         (&["lock", "q", "ls"][..], 0, format!("[\"ls\"] {env}\n")),
@@ -446,7 +446,7 @@ fn an_observer_shows_each_leader_and_each_proposal() {
             (Some(MS_US), Ok(encode(&reply)))
         }
         _ => {
-            // Nobody at first; after the first leader's end there is a second.
+            // There is no leader at first. A second leader follows the first.
             let at = step.replace(step.get() + 1);
             let kvs = if at == 0 { vec![] } else { vec![put("e/2", "beta", 8).kv.unwrap()] };
             let reply = RangeResponse { header: header(8), kvs, ..Default::default() };
@@ -471,8 +471,7 @@ fn an_observer_shows_each_leader_and_each_proposal() {
     assert_eq!(text(&system.terminal), "e/1\nalpha\ne/1\nalpha2\ne/2\nbeta\n");
 }
 
-/// A server that wants the token `t<n>`, n growing with each login, and forgets it at once `stale`
-/// times.
+/// A server that issues token `t<n>` for the nth login and rejects the first `stale` tokens.
 fn with_tokens<'s>(
     logins: &'s Cell<u32>,
     stale: u32,
@@ -512,7 +511,7 @@ fn a_token_that_is_refused_is_replaced() {
 }
 
 #[test]
-fn logins_come_from_flags_variables_and_questions() {
+fn credentials_come_from_flags_variables_and_prompts() {
     let variable = |name: &str, value: &str| (name.to_string(), value.to_string());
     for (env, args, typed, output) in [
         (vec![], &["--user=u:p:q", "put", "a", "1"][..], "", "OK\n"),
@@ -561,7 +560,7 @@ fn a_message_over_two_mebibytes_is_not_sent() {
 }
 
 #[test]
-fn health_under_3_5_knows_of_alarms() {
+fn endpoint_health_reports_alarms_in_3_5() {
     for (alarm, code, output) in [
         (0, 0, "127.0.0.1:2379 is healthy: successfully committed proposal: took = 1ms\n"),
         (

@@ -1,5 +1,5 @@
-//! Tables by others: how lines are read, and that the flags of `get` and `del` become the right
-//! requests. The store is the scripted member's.
+//! Runs third-party test tables for line parsing and for the flags of `get` and `del`, against the
+//! scripted member.
 
 #![allow(clippy::disallowed_methods)] // a test reads its tables from real files
 #![allow(clippy::unwrap_used)]
@@ -56,7 +56,7 @@ fn words(case: &Value) -> Option<Vec<String>> {
 }
 
 #[test]
-fn get_finds_what_the_table_says() {
+fn get_matches_the_test_table() {
     let cases = table("kv_get.jsonl");
     let Some((note, cases)) = cases.split_first() else { return };
     let member = with_puts(&note["setup_puts"]);
@@ -92,7 +92,7 @@ fn get_finds_what_the_table_says() {
 }
 
 #[test]
-fn del_deletes_what_the_table_says() {
+fn del_matches_the_test_table() {
     let cases = table("kv_delete.jsonl");
     for case in &cases {
         let member = with_puts(&case["setup_puts"]);
@@ -126,7 +126,7 @@ fn lines_split_into_the_words_of_the_table() {
 }
 
 #[test]
-fn the_words_of_watch_mean_what_the_table_says() {
+fn watch_arguments_match_the_test_table() {
     let cases = table("watch_args.jsonl");
     for case in &cases {
         let args = strings(&case["command_args"]);

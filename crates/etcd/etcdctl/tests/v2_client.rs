@@ -12,7 +12,7 @@ use proto::http::{Request, header};
 use crate::scripted::*;
 
 #[test]
-fn errors_of_the_store_and_of_strangers_are_told() {
+fn store_errors_and_non_etcd_responses_are_reported() {
     let missing = r#"{"errorCode":100,"message":"Key not found","cause":"/k","index":5}"#;
     let invalid = "Error:  client: response is invalid json. The endpoint is probably not valid etcd cluster endpoint\n";
     for (line, status, body, code, terminal) in [
@@ -95,7 +95,7 @@ fn the_published_endpoints_are_used_and_tried_in_turn() {
 }
 
 #[test]
-fn what_cannot_be_done_twice_is_not_tried_elsewhere() {
+fn non_idempotent_requests_do_not_fail_over() {
     for (line, times) in
         [("rm /k", 1), ("mk /k v", 1), ("mkdir /k", 1), ("set /k v", 2), ("get /k", 2)]
     {
@@ -111,7 +111,7 @@ fn what_cannot_be_done_twice_is_not_tried_elsewhere() {
 }
 
 #[test]
-fn nobody_there_is_exit_2_from_the_first_request_on() {
+fn a_refused_connection_exits_with_2() {
     let refused_at = |port: u32| format!("dial tcp 127.0.0.1:{port}: connect: connection refused");
     let cluster = "client: etcd cluster is unavailable or misconfigured";
     let one = refused_at(1);
@@ -142,7 +142,7 @@ fn nobody_there_is_exit_2_from_the_first_request_on() {
 }
 
 #[test]
-fn endpoints_come_from_the_first_of_six_places() {
+fn endpoint_flags_and_variables_have_a_fixed_precedence() {
     let place = |env: &[(&str, &str)], args: &str| {
         let mut system = system(|_, _| refused());
         system.env.extend(env.iter().map(|(name, value)| (name.to_string(), value.to_string())));
@@ -181,7 +181,7 @@ fn odd_endpoints_fail_as_in_the_real_tool() {
 }
 
 #[test]
-fn time_limits_are_for_each_answer_and_for_all() {
+fn per_request_and_total_timeouts_apply() {
     let late = "client: etcd cluster is unavailable or misconfigured; error #0: client: endpoint http://127.0.0.1:2379 exceeded header timeout\n";
     let detail = "error #0: client: endpoint http://127.0.0.1:2379 exceeded header timeout\n";
     for (args, took_us, code, terminal) in [
@@ -257,7 +257,7 @@ fn a_watch_waits_as_long_as_it_takes() {
 }
 
 #[test]
-fn a_member_that_goes_takes_its_long_polls_along() {
+fn a_long_poll_retries_after_a_shutdown_and_fails_after_a_kill() {
     let polls = RefCell::new(0);
     let system = system(|_, request| {
         member(request, |_| {

@@ -1,5 +1,5 @@
-//! Commands of API version 2 against scripted members: what is sent and what is shown. Texts and
-//! statuses are those of the real tools on the same lines.
+//! v2 commands against scripted members: their requests and output. Messages and statuses are those
+//! of the real tools for the same command lines.
 
 #![allow(clippy::unwrap_used)]
 
@@ -11,7 +11,7 @@ use proto::http::Request;
 
 use crate::scripted::*;
 
-/// The lines about the first request after the list of members, as `--debug` shows it.
+/// Asserts the `--debug` curl line of the first request after the member list.
 #[track_caller]
 fn sends(line: &str, curl: &str) {
     let debug = format!("--debug {line}");
@@ -98,7 +98,7 @@ fn requests_about_members_and_users_are_those_of_the_real_tool() {
             let body = String::from_utf8(body.to_vec()).unwrap().replace('"', "\\\"");
             let body = if body.is_empty() { body } else { format!(" -d \"{body}\"") };
             sent.borrow_mut().push(format!("{method} {target}{body}"));
-            // A role that is to be made is not there, one that is granted to is.
+            // A role being added does not exist yet; a role receiving a grant does.
             answer(if line.starts_with("role add") { 404 } else { 200 }, "{}")
         });
         assert_eq!(sent.borrow().get(nth).map(String::as_str), Some(curl), "{line}");

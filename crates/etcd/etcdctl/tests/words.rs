@@ -1,4 +1,4 @@
-//! Whatever is typed: usage errors to the letter, and no words that make the tool panic.
+//! Arbitrary arguments: usage errors match upstream exactly, and no input makes the tool panic.
 
 #![allow(clippy::unwrap_used)]
 
@@ -54,7 +54,7 @@ fn usage_errors_are_printed_before_and_after_the_usage() {
 }
 
 #[test]
-fn unknown_commands_get_cobras_words() {
+fn unknown_commands_get_cobras_messages() {
     for (args, name, suggestions) in [
         (&["foo"][..], "foo", ""),
         (&["c"], "c", "\tcompaction\n\tcheck\n\tcompletion\n"),
@@ -108,7 +108,7 @@ GLOBAL OPTIONS:
 }
 
 #[test]
-fn variables_yield_to_flags_loudly() {
+fn shadowed_and_unknown_variables_are_reported() {
     let shadowed = "2022-11-01 12:00:00.000000 C | pkg/flags: conflicting environment variable \"ETCDCTL_HEX\" is shadowed by corresponding command-line flag (either unset environment variable or disable flag)\n";
     let unknown = "2022-11-01 12:00:00.000000 W | pkg/flags: unrecognized environment variable ETCDCTL_X=1\nError: unsupported output format\n";
     for (env, args, code, stderr) in [
@@ -135,7 +135,7 @@ fn variables_yield_to_flags_loudly() {
     }
 }
 
-/// Words that come close to flags and commands, and words that do not.
+/// Words that resemble flags and commands, mixed with arbitrary ones.
 fn word() -> impl Strategy<Value = String> {
     let known = [
         "get",

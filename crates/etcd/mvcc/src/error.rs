@@ -1,13 +1,13 @@
-//! Why a read or a compaction is refused.
+//! Errors of reads and compactions.
 
 use proto::Status;
 
-/// The two ways a revision can be out of reach (Q3, C1).
+/// The requested revision is not available.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Error {
-    /// Older than what compaction left.
+    /// Older than the compacted revision.
     Compacted,
-    /// Newer than the store.
+    /// Newer than the store's current revision.
     FutureRev,
 }
 

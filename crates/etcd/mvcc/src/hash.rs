@@ -1,4 +1,4 @@
-//! HashKV: one number that two members at the same revision must agree on (H1, H2).
+//! HashKV: a checksum of the key history, on which members at the same revision must agree.
 
 use prost::Message;
 
@@ -13,15 +13,15 @@ pub struct HashKv {
     pub hash_revision: i64,
 }
 
-/// So many compactions can still be compared (`hashStorageMaxSize`).
+/// The number of compaction hashes that are kept (`hashStorageMaxSize`).
 pub(crate) const COMPACTION_HASHES_MAX: usize = 10;
 
 impl Store {
-    /// Castagnoli's CRC-32 over the bucket's name and every entry up to `rev` (0: the current
-    /// revision; below that there is nothing), in the bytes of the backend.
+    /// CRC-32C of the bucket name and of every entry up to `rev`, in the backend's encoding. 0
+    /// means the current revision; a negative `rev` covers no entries.
     ///
     /// # Errors
-    /// When `rev` is compacted or still to come.
+    /// When `rev` is compacted or in the future.
     pub fn hash_kv(&self, rev: i64) -> Result<HashKv, Error> {
         let first = self.compacted + i64::from(!self.rules.hashes_at_compaction);
         if rev > 0 && rev < first {
@@ -35,9 +35,9 @@ impl Store {
         let mut hash = crc32c::crc32c(b"key");
         let mut bytes = vec![];
         for (rev, stored) in self.revs.range(..Revision::new(hash_revision.saturating_add(1), 0)) {
-            // Of what compaction left, only what is visible at the hashed revision counts, unless
-            // nothing is visible there at all. (One would expect the compacted revision here; the
-            // hashes of etcd's own tests say otherwise.)
+            // An entry at or below the compacted revision is hashed only if it is visible at the
+            // hashed revision, or if no key is visible there. Visibility at the compacted revision
+            // would be the natural test, but does not reproduce the hashes in etcd's tests.
             let old = rev.main <= self.compacted;
             if old && !keep.is_empty() && !keep.contains(rev) {
                 continue;
@@ -53,7 +53,8 @@ impl Store {
         }
         Ok(HashKv { hash, compact_revision: self.compacted, hash_revision })
     }
-    /// What a member answers (`HashByRev`): since 3.6 it keeps the hashes at its latest compactions.
+    /// etcd's `HashByRev`. Since 3.6, a member also serves the cached hashes of its latest
+    /// compactions.
     ///
     /// # Errors
     /// As [`Store::hash_kv`].

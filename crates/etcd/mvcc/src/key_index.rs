@@ -1,37 +1,36 @@
-//! The history of one key as revisions, in generations (R7).
+//! The revisions of one key, grouped into generations. Mirrors `key_index.go` of 3.6.
 //!
-//! A generation is one life of the key, from the put that creates it to the tombstone that ends it.
-//! After a tombstone stands an empty generation, waiting for the next put. Mirrors `key_index.go`
-//! of 3.6, with older releases' treatment of a tombstone exactly at the compacted revision as a
-//! choice (C2).
+//! A generation runs from the put that creates the key to the tombstone that deletes it. A
+//! tombstone is followed by an empty generation for the next put. Older releases drop a tombstone
+//! exactly at the compacted revision; that behaviour is selectable.
 
 use std::collections::BTreeSet;
 
 use crate::Revision;
 
-/// No revision of the key is visible where it was asked for.
+/// The key does not exist at the requested revision.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RevisionNotFound;
 
-/// One life of a key.
+/// The revisions of a key from its creation to its deletion.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Generation {
-    /// The put that began it.
+    /// The revision of the put that created the key.
     pub created: Revision,
-    /// How many changes it had, those included that compaction took.
+    /// The number of changes, including compacted ones.
     pub ver: i64,
-    /// The changes still known, ascending; a closed generation ends with its tombstone.
+    /// The uncompacted revisions, ascending. A closed generation ends with its tombstone.
     pub revs: Vec<Revision>,
 }
 
-/// All lives of one key.
+/// All generations of one key.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct KeyIndex {
     modified: Revision,
     generations: Vec<Generation>,
 }
 
-/// Where a key stands at some revision.
+/// A key's metadata at some revision.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Found {
     pub modified: Revision,
@@ -49,7 +48,7 @@ impl KeyIndex {
         &self.generations
     }
 
-    /// A living key of which a compacted database knows only the latest change.
+    /// A live key restored from a compacted database, which holds only its latest change.
     pub fn restore(created: Revision, modified: Revision, ver: i64) -> Self {
         let generations = vec![Generation { created, ver, revs: vec![modified] }];
         KeyIndex { modified, generations }
@@ -67,11 +66,12 @@ impl KeyIndex {
         self.generations.iter().all(|generation| generation.revs.is_empty())
     }
 
-    /// Adds a put (R4), and says where the key stands now. `rev` is greater than every one before it.
+    /// Records a put and returns the key's new metadata. `rev` must be greater than all earlier
+    /// ones.
     pub fn put(&mut self, rev: Revision) -> Found {
         debug_assert!(rev > self.modified, "{rev:?} after {:?}", self.modified);
         if self.generations.is_empty() {
-            // Most keys have one life, and many just one change: no room is kept for more.
+            // Most keys have one generation and many have one revision, so reserve no more.
             self.generations =
                 vec![Generation { revs: Vec::with_capacity(1), ..Generation::default() }];
         }
@@ -86,10 +86,10 @@ impl KeyIndex {
         Found { modified: rev, created: generation.created, version: generation.ver }
     }
 
-    /// Ends the present life.
+    /// Closes the current generation with a tombstone.
     ///
     /// # Errors
-    /// When there is none (R8).
+    /// When the key is already deleted.
     pub fn tombstone(&mut self, rev: Revision) -> Result<(), RevisionNotFound> {
         if self.generations.last().is_none_or(|last| last.revs.is_empty()) {
             return Err(RevisionNotFound);
@@ -112,8 +112,8 @@ impl KeyIndex {
         Ok(Found { modified, created: generation.created, version })
     }
 
-    /// The generation a reader at `at` looks into; `None` in the gap between two lives, where the
-    /// tombstone is at or before `at`.
+    /// The index of the generation visible at `at`. `None` if the key was deleted at or before `at`
+    /// and not yet created again.
     pub fn find_generation(&self, at: i64) -> Option<usize> {
         for (n, generation) in self.generations.iter().enumerate().rev() {
             let (Some(first), Some(last)) = (generation.revs.first(), generation.revs.last())
@@ -131,7 +131,7 @@ impl KeyIndex {
         None
     }
 
-    /// The last change of each transaction from revision `at` on, ascending (R9).
+    /// The last change of each transaction from revision `at` on, ascending.
     pub fn since(&self, at: i64) -> Vec<Revision> {
         let mut found: Vec<Revision> = vec![];
         for rev in self.generations.iter().flat_map(|generation| &generation.revs) {
@@ -146,11 +146,11 @@ impl KeyIndex {
         found
     }
 
-    /// Forgets what no reader at `at` or later can see, and adds to `available` the one revision at
-    /// or before `at` that stays (C2). `tombstone_stays` says what becomes of a tombstone exactly at
-    /// `at`: [`Rules::tombstone_at_compaction_stays`](crate::Rules).
+    /// Drops the revisions that no read at `at` or later can see, and adds the one retained
+    /// revision at or before `at` to `available`. `tombstone_stays` keeps a tombstone exactly at
+    /// `at`: see [`Rules::tombstone_at_compaction_stays`](crate::Rules).
     pub fn compact(&mut self, at: i64, tombstone_stays: bool, available: &mut BTreeSet<Revision>) {
-        // A life that ended before `over` is forgotten whole.
+        // Generations that ended before `over` are dropped entirely.
         let over = if tombstone_stays { at } else { at.saturating_add(1) };
         let (which, kept) = self.survivor(at, over);
         if let Some(kept) = kept {
@@ -160,7 +160,8 @@ impl KeyIndex {
         self.generations.drain(..which);
     }
 
-    /// What [`KeyIndex::compact`] at `at` would leave for readers, tombstones not counted.
+    /// Adds the revision that [`KeyIndex::compact`] at `at` would retain to `available`, unless it
+    /// is a tombstone.
     pub fn keep(&self, at: i64, available: &mut BTreeSet<Revision>) {
         let (which, kept) = self.survivor(at, at);
         let Some(kept) = kept else { return };
@@ -171,12 +172,12 @@ impl KeyIndex {
         }
     }
 
-    /// The generation that a compaction at `at` begins with, which is the first that did not end
-    /// before `over`, and the place in it of the last change at or before `at`.
+    /// The first generation that survives a compaction at `at` (the first that did not end before
+    /// `over`), and the index in it of the last change at or before `at`.
     ///
-    /// A life that ended at `at` is over as well when the next began in the same transaction, as an
-    /// endless delete and a put can have it (T6). etcd 3.6 keeps the tombstone then, loses the put, and
-    /// panics when it is read.
+    /// A generation that ended at `at` is also dropped if the next began in the same transaction,
+    /// which an open-ended delete followed by a put can cause. In that case etcd 3.6 keeps the
+    /// tombstone, loses the put, and panics when the key is read.
     fn survivor(&self, at: i64, over: i64) -> (usize, Option<usize>) {
         let first = |life: &Generation| life.revs.first().is_some_and(|first| first.main <= at);
         let ended = |lives: &&[Generation]| {

@@ -1,12 +1,12 @@
-//! The lease table: which leases there are, which keys hang on them, and, on the leader, when they
-//! end (L1 to L11).
+//! The lessor: leases, their attached keys and, on the leader, their expiry times.
 //!
-//! Mirrors `server/lease` (`lease` in 3.4). Ids, times to live, checkpoints and attached keys are
-//! replicated: every member holds the same, because they change only by what is applied. Expiry
-//! times are the primary's own, which is the raft leader: [`Lessor::promote`] sets them,
-//! [`Lessor::demote`] forgets them, and nothing of them is ever written down. Left out: the loop that
-//! asks every 500 ms and the proposals it makes, which are the member's, as is sending a keep-alive to
-//! the leader (L2).
+//! Mirrors `server/lease` (`lease` in 3.4). IDs, TTLs, checkpoints and attached keys are
+//! replicated: they change only when an entry is applied. Expiry times exist only in the memory of
+//! the primary, which is the raft leader: [`Lessor::promote`] sets them and [`Lessor::demote`]
+//! clears them.
+//!
+//! The member is responsible for the 500 ms expiry loop, its proposals, and forwarding keep-alives
+//! to the leader.
 
 mod bucket;
 mod checkpoint;
@@ -22,13 +22,13 @@ pub use error::LeaseError;
 use checkpoint::Checkpoints;
 use expiry::Expiries;
 
-/// A moment or a span, in microseconds of virtual time.
+/// An instant or a duration, in microseconds of virtual time.
 pub type Micros = u64;
 
 /// The longest time to live, in seconds.
 pub const MAX_LEASE_TTL_S: i64 = 9_000_000_000;
 
-/// The most leases that one look at the expired ones hands out, as etcd's loop takes them (L4).
+/// The most expired leases that one pass of etcd's expiry loop takes.
 pub const EXPIRED_LIMIT: usize = 500;
 
 const SECOND: Micros = 1_000_000;
@@ -37,27 +37,27 @@ const SECOND: Micros = 1_000_000;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Granted {
     pub id: i64,
-    /// What was asked for, or the least that is given.
+    /// The requested TTL, raised to the minimum if necessary.
     pub ttl_s: i64,
 }
 
-/// What a keep-alive comes to.
+/// The result of a keep-alive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Renewal {
-    /// It lives `ttl_s` from now on. With `clears_checkpoint` the primary has to propose a checkpoint
-    /// of 0 s, or the next leader would go by the old one.
+    /// The lease expires in `ttl_s`. If `clears_checkpoint` is set, the primary must propose a
+    /// checkpoint of 0 s, or the next leader would use the stale one.
     Renewed { ttl_s: i64, clears_checkpoint: bool },
-    /// It is over, but its end is not applied yet. Who asked must wait until it is revoked, which
-    /// then is `requested lease not found`, or until this lessor is no longer the primary (L6).
+    /// The lease has expired but its revocation is not applied yet. The caller must wait until it
+    /// is revoked (and return `requested lease not found`) or this lessor is demoted.
     Revoking,
 }
 
-/// What there is to tell about one lease (L7).
+/// The TTLs and keys of one lease.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TimeToLive<'a> {
     pub granted_ttl_s: i64,
-    /// What remains, cut to whole seconds; negative when its end is overdue. On a member that is not
-    /// the primary this is as good as for ever.
+    /// The remaining time, truncated to seconds; negative when revocation is overdue. Effectively
+    /// infinite on a member that is not the primary.
     pub ttl_s: i64,
     /// The keys attached, in order.
     pub keys: &'a BTreeSet<Bytes>,
@@ -66,13 +66,13 @@ pub struct TimeToLive<'a> {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Lease {
     ttl_s: i64,
-    /// What a checkpoint said remains; 0 or less: the whole time.
+    /// The remaining TTL from the last checkpoint; 0 or less means the full TTL.
     remaining_ttl_s: i64,
     keys: BTreeSet<Bytes>,
 }
 
 impl Lease {
-    /// What the lease gets when its time starts anew.
+    /// The TTL with which the lease's timer restarts.
     fn fresh_ttl_s(&self) -> i64 {
         if self.remaining_ttl_s > 0 { self.remaining_ttl_s } else { self.ttl_s }
     }
@@ -90,8 +90,8 @@ pub struct Lessor {
 }
 
 impl Lessor {
-    /// No leases. None is granted for less than `min_ttl_s` seconds; etcd's own figure is one and a
-    /// half election timeouts, rounded up: 2 s by default (L1).
+    /// An empty lessor with a minimum TTL of `min_ttl_s`. etcd uses 1.5 election timeouts, rounded
+    /// up: 2 s by default.
     pub fn new(min_ttl_s: i64) -> Lessor {
         Lessor {
             min_ttl_s,
@@ -102,11 +102,11 @@ impl Lessor {
         }
     }
 
-    /// Grants a lease; its time starts `now` if this is the primary (L1).
+    /// Grants a lease. On the primary, its timer starts `now`.
     ///
     /// # Errors
-    /// `lease not found` for id 0, which is for the server to replace before it proposes;
-    /// `too large lease TTL`; `lease already exists`.
+    /// `lease not found` for ID 0, which the server must replace before proposing; `too large lease
+    /// TTL`; `lease already exists`.
     pub fn grant(&mut self, id: i64, ttl_s: i64, now: Micros) -> Result<Granted, LeaseError> {
         if id == 0 {
             return Err(LeaseError::NotFound);
@@ -126,7 +126,7 @@ impl Lessor {
         Ok(Granted { id, ttl_s })
     }
 
-    /// Ends a lease; the keys that go with it, in order. Deleting them is the store's part:
+    /// Removes a lease and returns its keys, sorted, without deleting them from the store.
     /// [`request::lease_revoke`](crate::request::lease_revoke) does both.
     ///
     /// # Errors
@@ -143,7 +143,7 @@ impl Lessor {
         Ok(lease.keys.into_iter().collect())
     }
 
-    /// Starts a lease's time anew (L6).
+    /// Restarts a lease's timer.
     ///
     /// # Errors
     /// `not a primary lessor`, `lease not found`.
@@ -159,11 +159,11 @@ impl Lessor {
         Ok(Renewal::Renewed { ttl_s: lease.ttl_s, clears_checkpoint })
     }
 
-    /// What there is to tell about a lease; `None` for an unknown one, which the API answers with -1
-    /// and no error (L7).
+    /// A lease's TTLs and keys. `None` for an unknown lease, for which the API returns -1 and no
+    /// error.
     pub fn time_to_live(&self, id: i64, now: Micros) -> Option<TimeToLive<'_>> {
         let lease = self.leases.get(&id)?;
-        // Without an end the time is the longest that Go can tell, about 292 years.
+        // Without an expiry, report Go's maximum duration, about 292 years.
         let ttl_s = match self.expiry(id) {
             Some(expiry) if expiry >= now => seconds(expiry - now),
             Some(expiry) => -seconds(now - expiry),
@@ -172,8 +172,7 @@ impl Lessor {
         Some(TimeToLive { granted_ttl_s: lease.ttl_s, ttl_s, keys: &lease.keys })
     }
 
-    /// All leases, those that end first at the front; by id where that is the same, as it is on a
-    /// member that is not the primary (L8).
+    /// All lease IDs, sorted by expiry and then by ID. Only the primary has expiry times.
     pub fn leases(&self) -> Vec<i64> {
         let mut leases: Vec<(Micros, i64)> =
             self.leases.keys().map(|id| (self.expiry(*id).unwrap_or(Micros::MAX), *id)).collect();
@@ -181,7 +180,7 @@ impl Lessor {
         leases.into_iter().map(|(_, id)| id).collect()
     }
 
-    /// Hangs a key on a lease, and takes it off the one it hung on before (L9).
+    /// Attaches a key to a lease, detaching it from its previous one.
     ///
     /// # Errors
     /// `lease not found`.
@@ -200,7 +199,7 @@ impl Lessor {
         Ok(())
     }
 
-    /// Takes a key off its lease, if it hangs on one.
+    /// Detaches a key from its lease, if it has one.
     pub fn detach(&mut self, key: &[u8]) {
         let Some(id) = self.attached.remove(key) else { return };
         if let Some(lease) = self.leases.get_mut(&id) {
@@ -208,18 +207,18 @@ impl Lessor {
         }
     }
 
-    /// The lease that a key hangs on; 0 for none.
+    /// The lease that a key is attached to, or 0.
     pub fn lease_of(&self, key: &[u8]) -> i64 {
-        // Most stores have no leases, and their puts need not look.
+        // Most stores have no leases, so skip the lookup.
         if self.attached.is_empty() { 0 } else { self.attached.get(key).copied().unwrap_or(0) }
     }
 
-    /// Whether there is such a lease. One that is over counts until it is revoked.
+    /// Whether the lease exists. An expired lease exists until it is revoked.
     pub fn exists(&self, id: i64) -> bool {
         self.leases.contains_key(&id)
     }
 
-    /// The keys that hang on a lease, in order; none for an unknown one.
+    /// The keys attached to a lease, sorted; empty for an unknown lease.
     pub fn keys(&self, id: i64) -> impl Iterator<Item = &Bytes> {
         self.leases.get(&id).into_iter().flat_map(|lease| &lease.keys)
     }
@@ -234,7 +233,7 @@ impl Lessor {
         self.leases.is_empty()
     }
 
-    /// When the lease ends; `None` where nobody watches over it.
+    /// The lease's expiry time; `None` if it is unknown or this is not the primary.
     fn expiry(&self, id: i64) -> Option<Micros> {
         self.expiries.as_ref()?.get(id)
     }

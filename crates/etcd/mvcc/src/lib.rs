@@ -1,12 +1,11 @@
-//! The multi-version store of one member: every key keeps its history, every change has a revision.
+//! A member's multi-version store: every change has a revision and every key keeps its history.
 //!
-//! Mirrors `server/storage/mvcc` (`mvcc` in 3.4): a key index with generations over a store keyed
-//! by revision, here an ordered map and a log instead of a B-tree and a bbolt bucket. With it come what a
-//! member applies to it: requests, transactions and the lease table. Rules R1 to R10, Q1 to Q9, P1 to
-//! P4, T1 to T10, C1, C2, H1, H2, L1 to L11 and K1 of etcd-semantics.md.
+//! Mirrors `server/storage/mvcc` (`mvcc` in 3.4), with an ordered map and a log in place of the
+//! B-tree index and the bbolt bucket. Also contains KV requests, transactions, watches and the
+//! lessor.
 //!
-//! Left out: writing and reading database files (their buckets `key` and `lease` are here), and the
-//! delayed physical half of a compaction: what is compacted is gone at once.
+//! Left out: database file I/O (only the encoding of the `key` and `lease` buckets is here) and
+//! asynchronous physical compaction. Compacted revisions are removed immediately.
 
 mod error;
 mod hash;

@@ -1,20 +1,20 @@
-//! What a request costs of the backend's space, before it is known what it does (K1).
+//! Estimates the backend space that a request needs, before it is applied.
 //!
-//! Mirrors `quota.go`. Comparing with the size of the file and raising the alarm is the member's.
+//! Mirrors `quota.go`. The member compares the cost with the file size and raises the alarm.
 
 use proto::etcdserverpb::request_op::Request;
 use proto::etcdserverpb::{InternalRaftRequest, PutRequest, RequestOp, TxnRequest};
 
 use crate::{Rules, txn};
 
-/// What a pair takes besides its bytes.
+/// The estimated overhead per key-value pair.
 const KV_OVERHEAD_BYTES: u64 = 256;
 
-/// What granting a lease costs, in bytes.
+/// The cost of granting a lease, in bytes.
 pub const LEASE_GRANT_COST_BYTES: u64 = 64;
 
-/// What applying `request` may add, in bytes; 0 for what needs no space, and is let through when
-/// there is none (K2).
+/// The bytes that applying `request` may add. Requests that cost 0 are allowed even when the quota
+/// is exhausted.
 pub fn cost_bytes(request: &InternalRaftRequest, rules: Rules) -> u64 {
     if let Some(put) = &request.put {
         put_cost_bytes(put)
@@ -32,13 +32,13 @@ pub fn put_cost_bytes(request: &PutRequest) -> u64 {
     KV_OVERHEAD_BYTES + request.key.len() as u64 + request.value.len() as u64
 }
 
-/// A transaction's cost: that of the dearer branch. Older releases overlook nested ones.
+/// The cost of the more expensive branch. Older releases ignore nested transactions.
 pub fn txn_cost_bytes(request: &TxnRequest, rules: Rules) -> u64 {
     let levels = if rules.nested_txns_cost { txn::MAX_NESTED_TXNS } else { 0 };
     txn_levels_cost_bytes(request, levels)
 }
 
-/// Looks `levels` deep; what is deeper is refused anyway.
+/// Descends `levels` deep; deeper nesting is rejected anyway.
 fn txn_levels_cost_bytes(request: &TxnRequest, levels: usize) -> u64 {
     let op_cost = |op: &RequestOp| match &op.request {
         Some(Request::RequestPut(put)) => put_cost_bytes(put),

@@ -1,4 +1,4 @@
-//! What a key and a range end on the wire mean (Q1).
+//! The meaning of `key` and `range_end` in a request.
 
 use std::ops::Bound;
 
@@ -11,11 +11,11 @@ pub enum KeyRange<'a> {
     One(&'a [u8]),
     /// This key and all after it: the range end is one zero byte.
     From(&'a [u8]),
-    /// From the first up to but without the second; none when the second is not greater.
+    /// A half-open range; empty unless the end is greater than the start.
     Span(&'a [u8], &'a [u8]),
 }
 
-/// The form an ordered map wants.
+/// Bounds for `BTreeMap::range`.
 pub(crate) type Bounds<'a> = (Bound<&'a [u8]>, Bound<&'a [u8]>);
 
 impl<'a> KeyRange<'a> {
@@ -51,8 +51,8 @@ impl<'a> KeyRange<'a> {
     }
 }
 
-/// The range end for all keys with a prefix (Q2): the last byte below 0xff goes up by one and the
-/// rest is cut; without such a byte the end is open (`\0`). The client's side only.
+/// The range end that selects all keys with a prefix, as clients compute it: increment the last
+/// byte below 0xff and drop the rest. Without such a byte the range is open-ended (`\0`).
 pub fn prefix_end(prefix: &[u8]) -> Bytes {
     match prefix.iter().rposition(|byte| *byte < 0xff) {
         Some(last) => {
@@ -69,7 +69,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn prefix_ends_count_up_and_carry_by_cutting() {
+    fn prefix_end_increments_the_last_byte_below_0xff() {
         let cases: [(&[u8], &[u8]); 5] = [
             (b"foo", b"fop"),
             (b"a\xff", b"b"),

@@ -1,8 +1,8 @@
-//! The KV requests of the client API against a store: what `executeRange`, `put` and `deleteRange`
-//! of etcd's apply do, and the checks its API layer makes before (`v3rpc/key.go`).
+//! KV requests against a store. Mirrors `executeRange`, `put` and `deleteRange` of etcd's applier
+//! and the validation in `v3rpc/key.go`.
 //!
-//! Headers carry the revision only; who answered is the member's to fill in. Transactions are next
-//! door, in [`txn`](crate::txn).
+//! Response headers carry only the revision; the member fills in the rest. Transactions are in
+//! [`txn`](crate::txn).
 
 use std::cmp::Ordering;
 
@@ -19,10 +19,10 @@ use crate::{
     Change, Error, LeaseError, Lessor, Micros, RangeOptions, RangeResult, Rules, Store, WriteTxn,
 };
 
-/// Checks a range before it goes anywhere (Q1, Q5).
+/// Validates a range request.
 ///
 /// # Errors
-/// `key is not provided`; `invalid sort option`, where the rules say so.
+/// `key is not provided`; `invalid sort option` in releases that check it.
 pub fn check_range(request: &RangeRequest, rules: Rules) -> Result<(), Status> {
     if request.key.is_empty() {
         return Err(error::empty_key());
@@ -33,7 +33,7 @@ pub fn check_range(request: &RangeRequest, rules: Rules) -> Result<(), Status> {
     if unknown && rules.checks_sort_option { Err(error::invalid_sort_option()) } else { Ok(()) }
 }
 
-/// Checks a put before it is proposed (P1).
+/// Checks a put before it is proposed.
 ///
 /// # Errors
 /// `key is not provided`, `value is provided`, `lease is provided`; in this order.
@@ -58,16 +58,16 @@ pub fn check_delete_range(request: &DeleteRangeRequest) -> Result<(), Status> {
     if request.key.is_empty() { Err(error::empty_key()) } else { Ok(()) }
 }
 
-/// Reads.
+/// Executes a range request.
 ///
 /// # Errors
-/// When the revision asked for is compacted or still to come (Q3).
+/// When the requested revision is compacted or in the future.
 pub fn range(store: &Store, request: &RangeRequest) -> Result<RangeResponse, Status> {
     let read = |options| store.range(&request.key, &request.range_end, options);
     Ok(range_with(request, store.rules, read)?)
 }
 
-/// Reads inside a write, own changes included.
+/// Executes a range request inside a write transaction, seeing its changes.
 ///
 /// # Errors
 /// As [`range`].
@@ -76,10 +76,10 @@ pub fn range_in(txn: &WriteTxn<'_>, request: &RangeRequest) -> Result<RangeRespo
     Ok(range_with(request, txn.rules(), read)?)
 }
 
-/// Writes a pair in a write of its own (P1 to P4); also what watchers get of it.
+/// Executes a put as a separate transaction. Also returns the changes for watchers.
 ///
 /// # Errors
-/// `requested lease not found`, and as [`put_in`]; in this order (P1). Nothing is written then.
+/// `requested lease not found`, then as [`put_in`]. Nothing is written on error.
 pub fn put(
     store: &mut Store,
     lessor: &mut Lessor,
@@ -94,11 +94,11 @@ pub fn put(
     Ok((response?, changes))
 }
 
-/// Writes a pair, and hangs its key on its lease or takes it off (P2).
+/// Writes a pair and attaches its key to the lease, or detaches it.
 ///
 /// # Errors
-/// `key not found` when the old value or lease is to be kept and there is none, then
-/// `requested lease not found` (P1); nothing is written.
+/// `key not found` if `ignore_value` or `ignore_lease` is set and the key does not exist, then
+/// `requested lease not found`. Nothing is written on error.
 pub fn put_in(
     txn: &mut WriteTxn<'_>,
     lessor: &mut Lessor,
@@ -114,7 +114,7 @@ pub fn put_in(
     }
     let kept = before.as_ref();
     let lease = kept.filter(|_| request.ignore_lease).map_or(request.lease, |kv| kv.lease);
-    // A kept lease is there too, unless the backend came from elsewhere: etcd panics then.
+    // With `ignore_lease`, the lease can be missing only in a foreign backend. etcd panics then.
     if lease != 0 && !lessor.exists(lease) {
         return Err(error::lease_not_found());
     }
@@ -130,10 +130,10 @@ pub fn put_in(
     Ok(PutResponse { header: header(rev), prev_kv: before.filter(|_| request.prev_kv) })
 }
 
-/// Deletes in a write of its own; also what watchers get of it.
+/// Executes a delete as a separate transaction. Also returns the changes for watchers.
 ///
 /// # Errors
-/// None of its own; kept fallible for symmetry with the reads it is made of.
+/// Only those of the underlying read, which cannot fail at the current revision.
 pub fn delete_range(
     store: &mut Store,
     lessor: &mut Lessor,
@@ -145,7 +145,7 @@ pub fn delete_range(
     Ok((response?, changes))
 }
 
-/// Deletes, and takes the keys off their leases (R2, R5, P3).
+/// Deletes a range and detaches its keys from their leases.
 ///
 /// # Errors
 /// As [`delete_range`].
@@ -166,8 +166,8 @@ pub fn delete_range_in(
     Ok(DeleteRangeResponse { header: header(txn.rev()), deleted, prev_kvs })
 }
 
-/// Ends a lease and deletes the keys that hang on it, in order of keys, in one write; what watchers
-/// get of it. Without keys the revision stays (L3).
+/// Revokes a lease and deletes its keys, in key order, in one transaction. Returns the changes for
+/// watchers. The revision does not advance if the lease has no keys.
 ///
 /// # Errors
 /// `lease not found`.
@@ -184,7 +184,7 @@ pub fn lease_revoke(
     Ok(txn.end().1)
 }
 
-/// Answers how long a lease has left; an unknown one with -1 (L7). The primary's to answer.
+/// A lease's remaining TTL, or -1 if it is unknown. Meaningful only on the primary.
 pub fn lease_time_to_live(
     store: &Store,
     lessor: &Lessor,
@@ -211,7 +211,7 @@ pub(crate) fn header(revision: i64) -> Option<ResponseHeader> {
     Some(ResponseHeader { revision, ..ResponseHeader::default() })
 }
 
-/// Q6 to Q9: fetch, filter, sort, cut, and take the values out, in this order.
+/// Fetches, filters, sorts, truncates and strips values, in that order.
 fn range_with(
     request: &RangeRequest,
     rules: Rules,
@@ -240,8 +240,8 @@ fn range_with(
     Ok(RangeResponse { header: header(found.rev), kvs, more, count: found.count })
 }
 
-/// Whether the limit must wait until all keys are fetched (Q6). A sort target without an order does
-/// not count: etcd cuts first and sorts what is left (Q6b).
+/// Whether all keys must be fetched before the limit applies. A sort target without an order does
+/// not require it: etcd truncates first and sorts the remainder.
 fn fetches_all(request: &RangeRequest) -> bool {
     request.sort_order != SortOrder::None as i32
         || request.min_mod_revision != 0
@@ -250,7 +250,7 @@ fn fetches_all(request: &RangeRequest) -> bool {
         || request.max_create_revision != 0
 }
 
-/// Bounds are inclusive, 0 is none (Q9).
+/// Applies the revision filters. Bounds are inclusive; 0 means unbounded.
 fn passes(request: &RangeRequest, kv: &KeyValue) -> bool {
     let within =
         |value: i64, min: i64, max: i64| (min == 0 || value >= min) && (max == 0 || value <= max);
@@ -258,8 +258,8 @@ fn passes(request: &RangeRequest, kv: &KeyValue) -> bool {
         && within(kv.create_revision, request.min_create_revision, request.max_create_revision)
 }
 
-/// Pairs come in order of keys; ties keep that order, where Go's sort promises nothing (Q7). Older
-/// releases let unknown orders and targets through, and do not sort by them (Q5).
+/// The input is in key order, and ties keep that order (Go's sort leaves it unspecified). Older
+/// releases accept unknown orders and targets and do not sort by them.
 fn sort(request: &RangeRequest, kvs: &mut [KeyValue]) {
     let by_target: fn(&KeyValue, &KeyValue) -> Ordering =
         match SortTarget::try_from(request.sort_target) {

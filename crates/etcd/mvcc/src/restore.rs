@@ -1,7 +1,6 @@
-//! A store out of the entries of a backend, and the entries out of a store (R10, N3).
+//! Conversion between a store and the entries of the backend's `key` bucket.
 //!
-//! Mirrors `restore` of `kvstore.go`. An entry is what stands under one revision in the bucket
-//! `key`; how buckets lie in a file is not told here.
+//! Mirrors `restore` in `kvstore.go`. The file format is handled elsewhere.
 
 use std::ops::Bound;
 
@@ -18,19 +17,19 @@ use crate::{KeyIndex, KeyRange, Lessor, Revision, Rules, Store, TreeIndex};
 pub struct Entry {
     pub rev: Revision,
     pub tombstone: bool,
-    /// Of a tombstone the key only.
+    /// A tombstone has only the key.
     pub kv: KeyValue,
 }
 
-/// What a backend knows besides its entries.
+/// Backend metadata needed to restore a store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Image {
     pub rules: Rules,
     /// `finishedCompactRev` of the bucket `meta`; -1 for none.
     pub finished_compact_rev: i64,
-    /// `scheduledCompactRev`; -1 for none. One beyond the finished one is done now.
+    /// `scheduledCompactRev`; -1 for none. An unfinished compaction is completed during restore.
     pub scheduled_compact_rev: i64,
-    /// How large the file is already; 0 for as large as the entries need.
+    /// The current file size; 0 to derive it from the entries.
     pub size_bytes: u64,
 }
 
@@ -58,18 +57,18 @@ impl std::fmt::Display for BadEntry {
 impl std::error::Error for BadEntry {}
 
 impl Entry {
-    /// The entry as the bucket has it (R5, R6).
+    /// The entry's key and value in the bucket.
     pub fn to_bucket(&self) -> (Vec<u8>, Vec<u8>) {
         to_bucket(self.rev, self.tombstone, &self.kv)
     }
 
-    /// The entry of a pair of the bucket. `value` is not copied.
+    /// Decodes a key and value of the bucket. `value` is not copied.
     ///
     /// # Errors
-    /// When they are no such pair.
+    /// When either is malformed.
     pub fn from_bucket(key: &[u8], value: Bytes) -> Result<Entry, BadEntry> {
         let (rev, tombstone) = Revision::from_bucket_key(key).ok_or(BadEntry)?;
-        // Beyond the last there is no room for another write.
+        // `i64::MAX` would overflow on the next write.
         if rev.main < 1 || rev.main == i64::MAX || rev.sub < 0 {
             return Err(BadEntry);
         }
@@ -104,11 +103,11 @@ impl Store {
         self.revs.iter().map(|(rev, stored)| to_bucket(*rev, stored.tombstone, &stored.kv))
     }
 
-    /// Shows those of later revisions, one after the other in the same room: a backend has too many of
-    /// them for each to have its own.
+    /// Calls `take` with each pair after `rev`. The buffers are reused, because a backend has too
+    /// many pairs to allocate for each.
     ///
     /// # Errors
-    /// The first that `take` gives; the pairs behind it are not shown.
+    /// Stops at the first error from `take` and returns it.
     pub fn key_bucket_after<E>(
         &self,
         rev: Revision,
@@ -129,8 +128,8 @@ impl Store {
         self.revs.last().unwrap_or_default()
     }
 
-    /// What a backend of this store knows besides its entries. A compaction is whole at once here, so
-    /// none is scheduled that is not finished.
+    /// This store's backend metadata. Compaction is synchronous here, so the scheduled and finished
+    /// revisions are equal.
     pub fn image(&self) -> Image {
         Image {
             rules: self.rules,
@@ -140,9 +139,9 @@ impl Store {
         }
     }
 
-    /// The store that `entries`, in order of revisions, came from. The current revision is the last
-    /// entry's, or the compacted one where that is greater; a compaction that was only scheduled is
-    /// made up for (R10). Entries out of order are left out.
+    /// Rebuilds a store from `entries` in revision order, skipping any that are out of order. The
+    /// current revision is the last entry's or the compacted revision, whichever is greater. A
+    /// scheduled compaction is completed.
     pub fn restore(entries: impl IntoIterator<Item = Entry>, image: Image) -> Store {
         let (mut index, mut size) = (TreeIndex::default(), SizeModel::default());
         let mut store = Store::with_rules(image.rules);
@@ -170,8 +169,8 @@ impl Store {
         store
     }
 
-    /// Hangs every key on the lease that its newest pair names (R10). One that `lessor` does not know
-    /// is passed over, as etcd does.
+    /// Attaches every key to the lease of its latest revision. Unknown leases are skipped, as in
+    /// etcd.
     pub fn attach_leases(&self, lessor: &mut Lessor) {
         for (key, rev) in self.index.range(KeyRange::From(b""), self.current) {
             let lease = self.revs.get(&rev).map_or(0, |stored| stored.kv.lease);
@@ -182,13 +181,12 @@ impl Store {
     }
 }
 
-/// What one entry says about its key. A key first seen in the middle of a life has lost its older
-/// revisions to compaction, but not their number nor its creation. Gives back the key as the index
-/// keeps it, so that there is one copy of it.
+/// Adds one entry to the index. A key whose older revisions were compacted gets its version and
+/// creation revision from the entry. Returns the index's copy of the key, so that it is shared.
 fn restore_key(index: &mut TreeIndex, rev: Revision, tombstone: bool, kv: &KeyValue) -> Bytes {
     if let Some(key) = index.known(&kv.key) {
         if tombstone {
-            // A tombstone after a tombstone is no entry of etcd's; it says nothing new.
+            // etcd never writes two tombstones in a row, so a second one can be ignored.
             let _ = index.tombstone(&kv.key, rev);
         } else {
             index.put(&kv.key, rev);

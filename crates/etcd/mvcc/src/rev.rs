@@ -1,11 +1,11 @@
-//! A revision: which transaction, and which change in it.
+//! A revision, which identifies a transaction and one change within it.
 
-/// Ordered by transaction, then by change (R1).
+/// Ordered by transaction, then by change.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Revision {
-    /// The store's revision after the transaction; from 2 on.
+    /// The store's revision after the transaction, starting at 2.
     pub main: i64,
-    /// The running number of the change in it; from 0 on.
+    /// The index of the change within the transaction, starting at 0.
     pub sub: i64,
 }
 
@@ -14,7 +14,7 @@ impl Revision {
         Revision { main, sub }
     }
 
-    /// Its key in the backend's bucket `key` (R6): 17 bytes, and a mark for a tombstone (R5).
+    /// Appends its key in the backend's `key` bucket: 17 bytes, plus `t` for a tombstone.
     pub fn bucket_key(self, tombstone: bool, out: &mut Vec<u8>) {
         out.reserve(18);
         out.extend_from_slice(&self.main.to_be_bytes());
@@ -25,8 +25,7 @@ impl Revision {
         }
     }
 
-    /// The revision of a key of that bucket, and whether it is a tombstone's; `None` for bytes that
-    /// are neither.
+    /// Parses a bucket key into its revision and tombstone flag; `None` if it is malformed.
     pub fn from_bucket_key(key: &[u8]) -> Option<(Revision, bool)> {
         let (main, rest) = key.split_first_chunk::<8>()?;
         let (sub, mark) = rest.strip_prefix(b"_")?.split_first_chunk::<8>()?;

@@ -1,7 +1,7 @@
-//! What stands under each revision, in order: the bucket `key`, held in memory.
+//! The `key` bucket in memory: entries ordered by revision.
 //!
-//! Revisions only ever come at the end and go by compaction from the front, so chunks that are filled
-//! once and then left alone do better than a tree, whose nodes stay half empty when all is appended.
+//! Revisions are only appended, and compaction removes old ones. Full chunks suit this better than
+//! a B-tree, whose nodes stay half empty under appends.
 
 use std::ops::{Bound, RangeBounds};
 
@@ -16,13 +16,12 @@ type Chunk = Vec<(Revision, Stored)>;
 /// An ordered map from revision to entry that grows at its end.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RevLog {
-    /// None is empty.
+    /// No chunk is empty.
     chunks: Vec<Chunk>,
 }
 
 impl RevLog {
-    /// Adds the newest entry. One that is not newer than all there are is left out; whether it was
-    /// added.
+    /// Appends an entry. Returns false and does nothing unless `rev` is newer than all others.
     pub(crate) fn push(&mut self, rev: Revision, stored: Stored) -> bool {
         if self.last().is_some_and(|last| last >= rev) {
             return false;
@@ -70,7 +69,7 @@ impl RevLog {
         entries.take_while(move |(rev, _)| within(rev)).map(|(rev, stored)| (rev, stored))
     }
 
-    /// Drops the entries up to `last` that `keep` does not want.
+    /// Drops the entries up to `last` for which `keep` returns false.
     pub(crate) fn retain_up_to(
         &mut self,
         last: Revision,
@@ -86,7 +85,7 @@ impl RevLog {
         }
     }
 
-    /// Adds a chunk at the end; what compaction has thinned out moves together, full ones stay.
+    /// Appends a chunk, merging it into the last one if both fit.
     fn append(&mut self, mut chunk: Chunk) {
         let fits = |last: &&mut Chunk| last.len() + chunk.len() <= CHUNK_ENTRIES;
         if let Some(last) = self.chunks.last_mut().filter(fits) {
@@ -97,7 +96,7 @@ impl RevLog {
         }
     }
 
-    /// The first entry that is not `before`, as chunk and place in it.
+    /// The chunk and offset of the first entry for which `before` is false.
     fn place(&self, before: impl Fn(&Revision) -> bool) -> (usize, usize) {
         let ended = |chunk: &Chunk| chunk.last().is_some_and(|(rev, _)| before(rev));
         let chunk = self.chunks.partition_point(ended);
@@ -117,9 +116,9 @@ mod tests {
     }
 
     proptest! {
-        /// Steps of so many entries, each followed by a compaction of so much of what is there.
+        /// Each step appends some entries and then compacts a percentage of the log.
         #[test]
-        fn it_is_an_ordered_map(steps in prop::collection::vec((0i64..700, 0i64..100, 1i64..9), 1..6)) {
+        fn behaves_like_an_ordered_map(steps in prop::collection::vec((0i64..700, 0i64..100, 1i64..9), 1..6)) {
             let (mut log, mut map, mut next) = (RevLog::default(), BTreeMap::new(), 0);
             for (count, percent, kept) in steps {
                 for _ in 0..count {

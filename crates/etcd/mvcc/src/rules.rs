@@ -1,22 +1,22 @@
-//! Where releases of etcd differ in what a store does.
+//! Differences in store behaviour between etcd releases.
 
-/// The differences that show, one switch each.
+/// One flag per observable difference.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Rules {
-    /// Whether a tombstone exactly at the compacted revision stays until the next compaction (C2);
+    /// Whether a tombstone exactly at the compacted revision stays until the next compaction;
     /// from 3.4.34, 3.5.16 and 3.6 on.
     pub tombstone_at_compaction_stays: bool,
-    /// Whether an unknown order or target of sorting is refused (Q5); 3.6.
+    /// Whether an unknown order or target of sorting is refused; 3.6.
     pub checks_sort_option: bool,
-    /// Whether a transaction checks all its puts before its ranges, and not each operation in turn
-    /// (T4); up to 3.5. Tells only which of two errors is reported.
+    /// Whether a transaction checks all puts before its ranges, rather than each operation in turn;
+    /// up to 3.5. Affects only which of two errors is reported.
     pub checks_puts_first: bool,
-    /// Whether puts in nested transactions cost space (K1); from 3.5.33 and 3.6.14 on.
+    /// Whether puts in nested transactions cost space; from 3.5.33 and 3.6.14 on.
     pub nested_txns_cost: bool,
-    /// Whether the compacted revision itself can still be hashed (H2); not in 3.4.23 and 3.5.1,
+    /// Whether the compacted revision itself can still be hashed; not in 3.4.23 and 3.5.1,
     /// where only reads reach it.
     pub hashes_at_compaction: bool,
-    /// Whether a read of keys alone tells their leases; up to 3.6. 3.7 reads its index and no pair.
+    /// Whether a keys-only range returns leases; up to 3.6. 3.7 serves it from the index alone.
     pub keys_tell_leases: bool,
 }
 
@@ -32,7 +32,7 @@ impl Rules {
     };
     /// 3.5.1.
     pub const V3_5: Rules = Rules::V3_4;
-    /// 3.6, late.
+    /// Recent 3.6 patch releases.
     pub const V3_6: Rules = Rules {
         tombstone_at_compaction_stays: true,
         checks_sort_option: true,

@@ -1,22 +1,22 @@
-//! How large a bbolt file that held the store would be.
+//! Estimates the size of the bbolt file that would hold the store.
 //!
-//! It is a model, because the file itself is written less often than etcd commits. Quota and
-//! defragmentation go by it. Where that file turns out longer, the size is the file's.
+//! A model is needed because the real file is written less often than etcd commits. The quota and
+//! defragmentation use it. If the written file turns out larger, its size is used instead.
 //!
-//! The model, in whole pages at the end:
+//! The model, rounded to whole pages:
 //! - 4 fixed pages for the meta pages, the root and the small buckets;
-//! - entries (16 bytes of header, the bucket key, the marshalled pair) fill leaf pages to 90 %, which
-//!   is what etcd asks of bbolt for keys that only grow. An entry is never split and a leaf has at
-//!   least two, so each entry costs its share of a leaf full of its like, in pages that may run
-//!   over;
-//! - one branch page for every so many leaves.
+//! - entries (16-byte header, bucket key, marshalled pair) fill leaf pages to 90 %, etcd's fill
+//!   percent for append-only keys. An entry is never split and a leaf has at least two, so each
+//!   entry costs its share of a leaf of equal-sized entries, including overflow pages;
+//! - one branch page per `LEAVES_PER_BRANCH` leaves.
 //!
-//! A commit never overwrites what is in use: it writes the last leaf anew, with what was added, into
-//! free pages if there are enough, else at the end of the file. A leaf of up to four entries is not
-//! split however large they are, so that large values make the file grow by several times their
-//! size. Compaction frees pages in the file, defragmentation gives them
-//! back. Left out: half-empty leaves that a compaction leaves behind, and the pages of leases, users
-//! and alarms. Real etcd's figures stand in the test below.
+//! Commits are copy-on-write: the last leaf is rewritten with the new entries into free pages, or
+//! at the end of the file if there are too few. A leaf of up to four entries is never split, so
+//! large values grow the file by several times their size. Compaction frees pages inside the file;
+//! defragmentation shrinks it.
+//!
+//! Left out: half-empty leaves after a compaction, and the pages of leases, users and alarms. The
+//! test below compares the model with real etcd.
 
 use prost::Message;
 
@@ -26,16 +26,16 @@ const PAGE_BYTES: u64 = 4096;
 const PAGE_HEADER_BYTES: u64 = 16;
 const ELEMENT_HEADER_BYTES: u64 = 16;
 const BUCKET_KEY_BYTES: u64 = 17;
-/// What the entries of a leaf take before bbolt starts the next.
+/// The bytes of entries that a leaf holds before bbolt starts the next.
 const LEAF_FILL_BYTES: u64 = PAGE_BYTES * 9 / 10 - PAGE_HEADER_BYTES;
 const MIN_ENTRIES_PER_LEAF: u64 = 2;
 const LEAVES_PER_BRANCH: u64 = LEAF_FILL_BYTES / (ELEMENT_HEADER_BYTES + BUCKET_KEY_BYTES);
-/// bbolt does not split a leaf of so many entries.
+/// bbolt does not split a leaf with at most this many entries.
 const UNSPLIT_ENTRIES: u64 = 4;
 const FIXED_PAGES: u64 = 4;
 const COPY_PAGES: u64 = 1;
 
-/// Adds up what entries cost; the same for the same entries, in whatever order they came.
+/// Tracks the space that entries need. The total does not depend on their order.
 #[derive(Clone, Debug)]
 pub(crate) struct SizeModel {
     leaf_bytes: u64,
@@ -45,9 +45,9 @@ pub(crate) struct SizeModel {
     tail_bytes: u64,
     /// Leaves of one page that this transaction has filled.
     filled_pages: u64,
-    /// The larger ones, in pages each: they need room in one piece.
+    /// The sizes in pages of the larger leaves, which need contiguous space.
     filled_runs: Vec<u64>,
-    /// What was in use before it.
+    /// Pages in use before this transaction.
     committed_pages: u64,
 }
 
@@ -71,7 +71,7 @@ impl SizeModel {
         self.leaf_bytes += leaf_share_bytes(bytes);
         let full = self.tail_bytes + bytes > LEAF_FILL_BYTES;
         if full && self.tail_entries >= UNSPLIT_ENTRIES {
-            // Of few large entries two stay behind; of many small ones all.
+            // A leaf of four large entries splits in half; a leaf of small entries is closed whole.
             let large = self.tail_entries == UNSPLIT_ENTRIES && self.tail_bytes > PAGE_BYTES;
             let left = if large { self.tail_bytes / 2 } else { self.tail_bytes };
             self.fill(leaf_pages(left));
@@ -86,7 +86,7 @@ impl SizeModel {
         self.leaf_bytes -= leaf_share_bytes(entry_bytes(stored));
     }
 
-    /// After a transaction, when the file is as large as it gets.
+    /// Allocates pages for a finished transaction, growing the file if necessary.
     pub(crate) fn commit(&mut self) {
         self.fill(leaf_pages(self.tail_bytes));
         let mut free = self.high_water_pages.saturating_sub(self.committed_pages);
@@ -104,13 +104,13 @@ impl SizeModel {
         self.high_water_pages = self.high_water_pages.max(self.committed_pages + COPY_PAGES);
     }
 
-    /// A file that was read: at least this large, and no larger than its entries need.
+    /// Sets the size after a restore: `bytes`, or the size that the entries need if that is larger.
     pub(crate) fn reach(&mut self, bytes: u64) {
         self.settle();
         self.high_water_pages = (self.committed_pages + COPY_PAGES).max(bytes / PAGE_BYTES);
     }
 
-    /// The file is at least this large.
+    /// Raises the file size to at least `bytes`.
     pub(crate) fn grow(&mut self, bytes: u64) {
         self.high_water_pages = self.high_water_pages.max(bytes / PAGE_BYTES);
     }
@@ -142,7 +142,7 @@ impl SizeModel {
     }
 
     fn used_pages(&self) -> u64 {
-        // Less than a page's worth shares the fixed pages: a young bucket lies within its parent.
+        // Less than a page needs no leaf: bbolt stores a small bucket inline in its parent.
         let leaves = self.leaf_bytes / PAGE_BYTES;
         FIXED_PAGES + leaves + leaves.div_ceil(LEAVES_PER_BRANCH)
     }
@@ -169,9 +169,9 @@ mod tests {
     use crate::Store;
     use bytes::Bytes;
 
-    /// Read off a real etcd 3.4.23: fresh, after 10 transactions that each put the same 100 keys
-    /// with 1000 bytes, after compaction to the last revision, and after defragmentation. What the
-    /// model leaves out may make 3 pages in 100, and a few in a small file.
+    /// Measured on etcd 3.4.23: fresh, after 10 transactions that each put the same 100 keys with
+    /// 1000 bytes, after compaction to the last revision, and after defragmentation. The model may
+    /// be off by 3 % plus two pages.
     #[test]
     fn sizes_are_near_those_of_a_real_etcd() {
         let near = |got: u64, real: u64| {

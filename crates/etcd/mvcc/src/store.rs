@@ -9,10 +9,10 @@ use crate::rev_log::RevLog;
 use crate::size::SizeModel;
 use crate::{Change, Error, KeyRange, Revision, Rules, TreeIndex, WriteTxn};
 
-/// What stands under one revision in the bucket `key`.
+/// One entry of the `key` bucket.
 #[derive(Clone, Debug)]
 pub(crate) struct Stored {
-    /// A tombstone has the key only (R5).
+    /// A tombstone has the key only.
     pub(crate) kv: KeyValue,
     pub(crate) tombstone: bool,
 }
@@ -24,19 +24,19 @@ pub struct Store {
     pub(crate) revs: RevLog,
     /// The revision of the latest transaction that changed something.
     pub(crate) current: i64,
-    /// What was compacted last; -1 for never.
+    /// The last compacted revision, or -1.
     pub(crate) compacted: i64,
     pub(crate) live: usize,
     pub(crate) size: SizeModel,
     pub(crate) rules: Rules,
-    /// The hashes at the latest compactions, oldest first: a process knows those that it did itself.
+    /// The hashes at the latest compactions done by this process, oldest first.
     pub(crate) compaction_hashes: VecDeque<HashKv>,
 }
 
 /// How to read a range.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct RangeOptions {
-    /// At most so many keys; 0 or less: all.
+    /// The maximum number of keys; 0 or less means no limit.
     pub limit: i64,
     /// The revision to read at; 0 or less: the current one.
     pub rev: i64,
@@ -44,14 +44,14 @@ pub struct RangeOptions {
     pub count_only: bool,
 }
 
-/// What a range holds.
+/// The result of a range read.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct RangeResult {
-    /// In order of keys, at most as many as the limit says.
+    /// In key order, truncated to the limit.
     pub kvs: Vec<KeyValue>,
     /// How many keys there are, whatever the limit.
     pub count: i64,
-    /// The store's current revision, not the one that was asked for (Q4).
+    /// The store's current revision, not the one that was asked for.
     pub rev: i64,
 }
 
@@ -62,12 +62,12 @@ impl Default for Store {
 }
 
 impl Store {
-    /// An empty store at revision 1 (R1), with the newest rules.
+    /// An empty store at revision 1, with the newest rules.
     pub fn new() -> Self {
         Store::with_rules(Rules::default())
     }
 
-    /// An empty store that keeps to a release's rules.
+    /// An empty store that behaves like the given release.
     pub fn with_rules(rules: Rules) -> Self {
         Store {
             index: TreeIndex::default(),
@@ -81,7 +81,7 @@ impl Store {
         }
     }
 
-    /// The rules it keeps to.
+    /// The release-specific behaviour of this store.
     pub fn rules(&self) -> Rules {
         self.rules
     }
@@ -102,31 +102,30 @@ impl Store {
     }
 
     /// Size of a backend file that held this store, in bytes, free pages included; falls only by
-    /// [`Store::defragment`]. See the size model for what it takes into account.
+    /// [`Store::defragment`]. It is an estimate: see `size.rs`.
     pub fn size_bytes(&self) -> u64 {
         self.size.high_water_bytes()
     }
 
-    /// Size of what is in use in such a file, in bytes.
+    /// The bytes in use in such a file.
     pub fn size_in_use_bytes(&self) -> u64 {
         self.size.in_use_bytes()
     }
 
-    /// A file was written that holds this store and is so long: what the size model leaves out may make
-    /// it longer than it says.
+    /// Records the actual size of a written backend file, which can exceed the model's estimate.
     pub fn written_to(&mut self, file_bytes: u64) {
         self.size.grow(file_bytes);
     }
 
-    /// Gives free pages back, as etcd's defragmentation does (K7).
+    /// Releases free pages, like etcd's defragmentation.
     pub fn defragment(&mut self) {
         self.size.defragment();
     }
 
-    /// Reads the keys from `key` to `range_end` (Q1 says how the two are meant).
+    /// Reads the keys from `key` to `range_end`, interpreted as in [`KeyRange`].
     ///
     /// # Errors
-    /// When the revision asked for is compacted or still to come (Q3).
+    /// When the requested revision is compacted or in the future.
     pub fn range(
         &self,
         key: &[u8],
@@ -160,8 +159,8 @@ impl Store {
         Ok(RangeResult { kvs, count: count as i64, rev: current })
     }
 
-    /// The changes with revisions from `min` up to but without `max` that are still known, in order:
-    /// what a watcher catches up on.
+    /// The uncompacted changes with revisions in `min..max`, in order, for a watcher to catch up
+    /// on.
     pub fn changes(&self, keys: KeyRange<'_>, min: i64, max: i64) -> Vec<Change> {
         if min >= max {
             return vec![];
@@ -176,15 +175,15 @@ impl Store {
             .collect()
     }
 
-    /// Begins a write; nobody else reads until it ends.
+    /// Begins a write transaction, which has exclusive access to the store.
     pub fn write(&mut self) -> WriteTxn<'_> {
         WriteTxn::new(self)
     }
 
-    /// Forgets what no reader at `rev` or later needs (C1, C2).
+    /// Drops the history that no read at `rev` or later can see.
     ///
     /// # Errors
-    /// When `rev` is compacted already or still to come.
+    /// When `rev` is already compacted or in the future.
     pub fn compact(&mut self, rev: i64) -> Result<(), Error> {
         if rev <= self.compacted {
             return Err(Error::Compacted);
@@ -193,7 +192,7 @@ impl Store {
             return Err(Error::FutureRev);
         }
         if self.rules.hashes_at_compaction {
-            // At revision 0 there is nothing, though a question for it means the current one.
+            // `hash_kv(0)` means the current revision; -1 gives the empty hash needed here.
             let hash = match rev {
                 0 => HashKv { hash_revision: 0, ..self.hash_kv(-1)? },
                 rev => self.hash_kv(rev)?,

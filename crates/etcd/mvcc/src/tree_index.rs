@@ -15,10 +15,9 @@ pub struct TreeIndex {
 }
 
 impl TreeIndex {
-    /// Records a put; gives back the key as kept (one copy per key, however often it is put) and
-    /// where it stands now.
+    /// Records a put. Returns the index's shared copy of the key and its new metadata.
     pub fn put(&mut self, key: &[u8], rev: Revision) -> (Bytes, Found) {
-        // Most puts of a busy store hit a known key: then it is looked for once, and nothing is allocated.
+        // Most puts hit an existing key, which takes one lookup and no allocation.
         let from = (Bound::Included(key), Bound::Unbounded);
         match self.keys.range_mut::<[u8], _>(from).next() {
             Some((kept, index)) if kept == key => (kept.clone(), index.put(rev)),
@@ -29,17 +28,17 @@ impl TreeIndex {
         }
     }
 
-    /// The key as kept, if there is any history of it.
+    /// The index's copy of the key, if it has any history.
     pub fn known(&self, key: &[u8]) -> Option<Bytes> {
         self.keys.get_key_value(key).map(|(kept, _)| kept.clone())
     }
 
-    /// What is known of one key.
+    /// The history of one key.
     pub fn history(&self, key: &[u8]) -> Option<&KeyIndex> {
         self.keys.get(key)
     }
 
-    /// Puts a restored history in place of what is known of the key; the key as kept.
+    /// Replaces a key's history with a restored one. Returns the index's copy of the key.
     pub fn insert(&mut self, key: &[u8], history: KeyIndex) -> Bytes {
         let kept = Bytes::copy_from_slice(key);
         self.keys.insert(kept.clone(), history);
@@ -49,7 +48,7 @@ impl TreeIndex {
     /// Records a delete.
     ///
     /// # Errors
-    /// When the key is not there or not alive (R8).
+    /// When the key is not there or not alive.
     pub fn tombstone(&mut self, key: &[u8], rev: Revision) -> Result<(), RevisionNotFound> {
         self.keys.get_mut(key).ok_or(RevisionNotFound)?.tombstone(rev)
     }
@@ -88,8 +87,8 @@ impl TreeIndex {
         (revs, count)
     }
 
-    /// Compacts every key; the revisions at or before `at` that stay. `tombstone_stays` is as for
-    /// [`KeyIndex::compact`].
+    /// Compacts every key and returns the retained revisions at or before `at`. `tombstone_stays`
+    /// is as for [`KeyIndex::compact`].
     pub fn compact(&mut self, at: i64, tombstone_stays: bool) -> BTreeSet<Revision> {
         let mut available = BTreeSet::new();
         self.keys.retain(|_, index| {
@@ -99,7 +98,7 @@ impl TreeIndex {
         available
     }
 
-    /// What a compaction at `at` would leave for readers.
+    /// The revisions that a compaction at `at` would retain, excluding tombstones.
     pub fn keep(&self, at: i64) -> BTreeSet<Revision> {
         let mut available = BTreeSet::new();
         for index in self.keys.values() {

@@ -1,9 +1,8 @@
-//! Transactions: compares choose a branch, and what is in it happens at one revision or not at all
-//! (T1 to T10).
+//! Transactions: the compares select a branch, which is applied atomically at one revision.
 //!
-//! Mirrors `txn.go` of etcd's apply; [`check`] is what the API layer does before anything is proposed.
-//! All compares, those of nested transactions too, are looked at before the first change, and so is
-//! everything that could go wrong: a transaction that is refused has changed nothing.
+//! Mirrors `txn.go` of etcd's applier; [`check`] is the API layer's validation before proposing.
+//! All compares, including nested ones, and all error conditions are evaluated before the first
+//! change, so a failed transaction changes nothing.
 
 mod check;
 mod compare;
@@ -19,11 +18,11 @@ pub use check::check;
 use crate::request::{self, delete_range_in, put_in, range_in};
 use crate::{Change, Lessor, Store, WriteTxn};
 
-/// How deep transactions may be nested. etcd goes by the operations it allows only; ours must also
-/// fit a decoder that follows 100 messages into each other, inside a raft entry.
+/// The maximum nesting depth. etcd limits only the number of operations, but here the raft entry
+/// must also fit the protobuf decoder's recursion limit of 100.
 pub const MAX_NESTED_TXNS: usize = 40;
 
-/// Whether the transaction only reads, so that it need not go through raft (T8). A nested one counts
+/// Whether the transaction only reads, so that it need not go through raft. A nested one counts
 /// as a write, whatever is in it.
 pub fn is_read_only(request: &TxnRequest) -> bool {
     let reads = |op: &RequestOp| matches!(op.request, Some(Request::RequestRange(_)));
@@ -31,7 +30,7 @@ pub fn is_read_only(request: &TxnRequest) -> bool {
 }
 
 /// Whether it may be answered from local state without asking the leader: all its operations are
-/// serializable ranges (T8).
+/// serializable ranges.
 pub fn is_serializable(request: &TxnRequest) -> bool {
     let local = |op: &RequestOp| match &op.request {
         Some(Request::RequestRange(range)) => range.serializable,
@@ -40,10 +39,10 @@ pub fn is_serializable(request: &TxnRequest) -> bool {
     request.success.iter().chain(&request.failure).all(local)
 }
 
-/// Answers a transaction that [`is_read_only`].
+/// Executes a transaction that [`is_read_only`].
 ///
 /// # Errors
-/// When a range asks for a revision that is compacted or still to come (T4).
+/// When a range requests a revision that is compacted or in the future.
 pub fn read(store: &Store, request: &TxnRequest) -> Result<TxnResponse, Status> {
     let chosen = choose(store, request)?;
     precheck::check_ranges(store, &chosen)?;
@@ -58,12 +57,12 @@ pub fn read(store: &Store, request: &TxnRequest) -> Result<TxnResponse, Status> 
     Ok(TxnResponse { header, succeeded: chosen.succeeded, responses })
 }
 
-/// Applies a transaction; also what watchers get of it, in order.
+/// Applies a transaction. Also returns its changes for watchers, in order.
 ///
 /// # Errors
-/// `requested lease not found` or `key not found` for a put of the chosen path, a revision out of
-/// reach for a range in it (T4), `too many operations in txn request` for one nested too deep.
-/// Nothing is changed then.
+/// On the selected path: `requested lease not found` or `key not found` for a put, a compacted or
+/// future revision for a range, `too many operations in txn request` for excessive nesting. Nothing
+/// is changed on error.
 pub fn apply(
     store: &mut Store,
     lessor: &mut Lessor,
@@ -89,7 +88,7 @@ struct Chosen<'a> {
 enum Step<'c, 'a> {
     Op(&'a Request),
     Nested(&'c Chosen<'a>),
-    /// An operation with nothing in it; the API layer lets none through (T7).
+    /// An empty operation, which the API layer rejects.
     Empty,
 }
 
@@ -105,7 +104,7 @@ impl<'a> Chosen<'a> {
     }
 }
 
-/// Evaluates the compares of the whole path on the state before it (T1).
+/// Evaluates all compares on the path against the state before the transaction.
 fn choose<'a>(store: &Store, request: &'a TxnRequest) -> Result<Chosen<'a>, Status> {
     choose_level(store, request, MAX_NESTED_TXNS)
 }
@@ -150,7 +149,7 @@ fn execute(
             Step::Op(Request::RequestTxn(_)) | Step::Empty => ResponseOp { response: None },
         });
     }
-    // A nested answer has a header with nothing in it; the outermost one's is filled in at the end.
+    // Nested responses have an empty header; the caller fills in the outermost one.
     let header = Some(ResponseHeader::default());
     Ok(TxnResponse { header, succeeded: chosen.succeeded, responses })
 }

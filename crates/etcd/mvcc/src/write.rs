@@ -1,4 +1,4 @@
-//! A write transaction: all its changes share one revision (R1 to R5).
+//! A write transaction: all its changes share one revision.
 
 use bytes::Bytes;
 use proto::mvccpb::{Event, KeyValue, event::EventType};
@@ -9,13 +9,13 @@ use crate::{Error, KeyRange, RangeOptions, RangeResult, Revision, Rules, Store};
 /// One change, in the order made.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Change {
-    /// After a put the whole pair; after a delete the key and the revision of its end (W10).
+    /// The whole pair for a put; only the key and `mod_revision` for a delete.
     pub kv: KeyValue,
     pub deleted: bool,
 }
 
 impl Change {
-    /// As watchers get it, without the pair before it.
+    /// Converts to a watch event without `prev_kv`.
     pub fn into_event(self) -> Event {
         let kind = if self.deleted { EventType::Delete } else { EventType::Put };
         Event { r#type: kind as i32, kv: Some(self.kv), prev_kv: None }
@@ -45,7 +45,7 @@ impl<'a> WriteTxn<'a> {
         WriteTxn { store, changes: vec![] }
     }
 
-    /// The revision that a read in here sees now (R3): one more than at the start after the first
+    /// The revision that a read in here sees now: one more than at the start after the first
     /// change.
     pub fn rev(&self) -> i64 {
         self.store.current + i64::from(!self.changes.is_empty())
@@ -56,7 +56,7 @@ impl<'a> WriteTxn<'a> {
         &self.changes
     }
 
-    /// Writes a pair and gives its revision (R4). `lease` is carried, not attached.
+    /// Writes a pair and returns its revision. Records `lease` but does not attach the key to it.
     pub fn put(&mut self, key: &[u8], value: Bytes, lease: i64) -> i64 {
         let rev = self.next_rev();
         let (key, found) = self.store.index.put(key, rev);
@@ -73,7 +73,7 @@ impl<'a> WriteTxn<'a> {
         rev.main
     }
 
-    /// Deletes the keys of a range; how many there were (R5).
+    /// Deletes the keys of a range and returns their number.
     pub fn delete_range(&mut self, key: &[u8], range_end: &[u8]) -> i64 {
         let at = self.rev();
         let keys = KeyRange::from_wire(key, range_end);
@@ -82,7 +82,7 @@ impl<'a> WriteTxn<'a> {
         let mut deleted = 0;
         for key in alive {
             let rev = self.next_rev();
-            // A key that the range has just found alive can be ended.
+            // Cannot fail: the range just found the key alive.
             if self.store.index.tombstone(&key, rev).is_ok() {
                 self.store.live -= 1;
                 deleted += 1;
@@ -92,7 +92,7 @@ impl<'a> WriteTxn<'a> {
         deleted
     }
 
-    /// Reads, own changes included (R3).
+    /// Reads, own changes included.
     ///
     /// # Errors
     /// As [`Store::range`].
@@ -105,13 +105,13 @@ impl<'a> WriteTxn<'a> {
         self.store.range_at(KeyRange::from_wire(key, range_end), self.rev(), options)
     }
 
-    /// Ends the write: the store's revision, one more if anything changed (R2), and the changes.
+    /// Ends the write: the store's revision, one more if anything changed, and the changes.
     pub fn end(mut self) -> (i64, Vec<Change>) {
         let changes = self.close();
         (self.store.current, changes)
     }
 
-    /// A dropped write is as good as an ended one: its changes are in the store already.
+    /// Also runs on drop. There is no rollback, since the changes are already in the store.
     fn close(&mut self) -> Vec<Change> {
         let changes = std::mem::take(&mut self.changes);
         if !changes.is_empty() {

@@ -1,4 +1,4 @@
-//! Leases: granting and ending them, what hangs on them, and the primary's clock.
+//! Leases: grant, revoke, attached keys and expiry on the primary.
 
 use bytes::Bytes;
 use mvcc::lease::{EXPIRED_LIMIT, Renewal};
@@ -7,7 +7,7 @@ use proptest::prelude::*;
 use proto::etcdserverpb::{DeleteRangeRequest, LeaseTimeToLiveRequest, PutRequest};
 use proto::{Code, Status};
 
-/// No lease is over.
+/// No expired leases.
 const NONE: [i64; 0] = [];
 const SECOND: Micros = 1_000_000;
 
@@ -55,7 +55,7 @@ fn errors_reach_clients_with_etcds_texts() {
 }
 
 #[test]
-fn a_revoked_lease_takes_its_keys_along_in_one_revision_in_order() {
+fn revoke_deletes_attached_keys_in_order_in_one_revision() {
     let (mut store, mut lessor) = (Store::new(), primary());
     lessor.grant(7, 60, 0).expect("a lease");
     lessor.grant(8, 60, 0).expect("a lease");
@@ -76,7 +76,7 @@ fn a_revoked_lease_takes_its_keys_along_in_one_revision_in_order() {
 }
 
 #[test]
-fn a_key_hangs_on_the_lease_of_its_last_put_and_on_none_once_it_is_gone() {
+fn a_key_is_attached_to_the_lease_of_its_last_put_until_deleted() {
     let (mut store, mut lessor) = (Store::new(), Lessor::new(2));
     lessor.grant(7, 60, 0).expect("a lease");
     lessor.grant(8, 60, 0).expect("a lease");
@@ -95,7 +95,7 @@ fn a_key_hangs_on_the_lease_of_its_last_put_and_on_none_once_it_is_gone() {
 }
 
 #[test]
-fn a_lease_that_is_over_is_handed_out_and_again_after_three_seconds() {
+fn an_expired_lease_is_returned_again_after_three_seconds() {
     let mut lessor = primary();
     lessor.grant(1, 5, 0).expect("a lease");
     lessor.grant(2, 3, 0).expect("a lease");
@@ -111,7 +111,7 @@ fn a_lease_that_is_over_is_handed_out_and_again_after_three_seconds() {
 }
 
 #[test]
-fn no_more_than_asked_for_are_handed_out_at_once() {
+fn expired_respects_the_limit() {
     let mut lessor = primary();
     for id in 1..=1200 {
         lessor.grant(id, 2, 0).expect("a lease");
@@ -122,7 +122,7 @@ fn no_more_than_asked_for_are_handed_out_at_once() {
 }
 
 #[test]
-fn only_the_primary_renews_and_not_what_is_over() {
+fn only_the_primary_renews_and_only_unexpired_leases() {
     let mut lessor = Lessor::new(2);
     lessor.grant(1, 10, 0).expect("a lease");
     assert_eq!(lessor.renew(1, 0), Err(LeaseError::NotPrimary));
@@ -136,7 +136,7 @@ fn only_the_primary_renews_and_not_what_is_over() {
 }
 
 #[test]
-fn what_is_left_is_told_in_whole_seconds() {
+fn remaining_ttl_is_reported_in_whole_seconds() {
     let store = Store::new();
     let mut lessor = primary();
     lessor.grant(4660, 100, 0).expect("a lease");
@@ -157,7 +157,7 @@ fn what_is_left_is_told_in_whole_seconds() {
 }
 
 #[test]
-fn leases_are_listed_by_what_is_left() {
+fn leases_are_listed_in_expiry_order() {
     let mut lessor = Lessor::new(2);
     for (id, ttl_s) in [(1, 60), (2, 10), (3, 30), (-4, 60)] {
         lessor.grant(id, ttl_s, 0).expect("a lease");
@@ -168,7 +168,7 @@ fn leases_are_listed_by_what_is_left() {
 }
 
 #[test]
-fn a_new_primary_gives_each_lease_its_time_again_and_an_election_timeout() {
+fn promotion_resets_each_ttl_and_adds_an_election_timeout() {
     let mut lessor = primary();
     lessor.grant(1, 10, 0).expect("a lease");
     lessor.grant(2, 10, 0).expect("a lease");
@@ -179,8 +179,8 @@ fn a_new_primary_gives_each_lease_its_time_again_and_an_election_timeout() {
     assert_eq!(lessor.time_to_live(2, 9 * SECOND).map(|lease| lease.ttl_s), Some(5));
 }
 
-/// With 3000 leases of one length, no second has more than 750 ends, give or take what the growing
-/// window lets through, and order is kept.
+/// With 3000 leases of equal TTL, about 750 at most expire per second (the growing window allows a
+/// few more), and their order is kept.
 #[test]
 fn a_new_primary_spreads_leases_that_would_end_all_at_once() {
     let ends_per_second = |count: i64| {
@@ -203,7 +203,7 @@ fn a_new_primary_spreads_leases_that_would_end_all_at_once() {
 }
 
 #[test]
-fn checkpoints_tell_the_next_primary_what_is_left() {
+fn checkpoints_pass_the_remaining_ttl_to_the_next_primary() {
     let minute = 60 * SECOND;
     let mut lessor = Lessor::new(2).with_checkpoints(5 * minute);
     lessor.promote(0, 0);
@@ -214,7 +214,7 @@ fn checkpoints_tell_the_next_primary_what_is_left() {
     assert_eq!(lessor.due_checkpoints(5 * minute), []);
     lessor.checkpoint(1, 300, 5 * minute);
     assert_eq!(lessor.due_checkpoints(60 * minute), [], "what is left is too short for another");
-    // A keep-alive gives the whole time back, and has the others told.
+    // A keep-alive restores the full TTL and requires clearing the checkpoint.
     let renewed = Renewal::Renewed { ttl_s: 600, clears_checkpoint: true };
     assert_eq!(lessor.renew(1, 6 * minute), Ok(renewed));
     assert_eq!(lessor.time_to_live(1, 6 * minute).map(|lease| lease.ttl_s), Some(600));
@@ -227,7 +227,7 @@ fn checkpoints_tell_the_next_primary_what_is_left() {
 }
 
 #[test]
-fn the_bucket_holds_leases_in_order_of_its_bytes_and_gives_them_back() {
+fn the_lease_bucket_is_sorted_bytewise_and_round_trips() {
     let mut lessor = Lessor::new(2);
     for (id, ttl_s) in [(-1, 60), (2, 10), (i64::MAX, 30)] {
         lessor.grant(id, ttl_s, 0).expect("a lease");
@@ -247,7 +247,7 @@ fn the_bucket_holds_leases_in_order_of_its_bytes_and_gives_them_back() {
 }
 
 #[test]
-fn a_restored_store_hangs_its_keys_on_their_leases_again() {
+fn a_restored_store_reattaches_keys_to_their_leases() {
     let (mut store, mut lessor) = (Store::new(), Lessor::new(2));
     lessor.grant(7, 60, 0).expect("a lease");
     lessor.grant(8, 60, 0).expect("a lease");
@@ -261,7 +261,7 @@ fn a_restored_store_hangs_its_keys_on_their_leases_again() {
     let mut back = Lessor::from_bucket(values, 2).expect("leases");
     Store::restore(store.entries(), store.image()).attach_leases(&mut back);
     assert_eq!((keys(&back, 7), keys(&back, 8)), (vec!["b".into()], vec!["a".into()]));
-    // A key of a lease that is not there hangs on none, and reading it is no matter.
+    // A key whose lease is missing stays unattached and readable.
     let mut none = Lessor::new(2);
     store.attach_leases(&mut none);
     assert!(none.is_empty() && none.lease_of(b"a") == 0);
@@ -270,9 +270,10 @@ fn a_restored_store_hangs_its_keys_on_their_leases_again() {
 }
 
 proptest! {
-    /// Whatever stands in the bucket, and whatever the time: no panic, and promotion gives each an end.
+    /// For any bucket contents and any time, nothing panics and promotion gives each lease an
+    /// expiry.
     #[test]
-    fn leases_of_any_length_are_bearable(
+    fn arbitrary_ttls_do_not_panic(
         leases in prop::collection::vec((any::<i64>(), any::<i64>(), any::<i64>()), 0..20),
         now: u64, extend: u64, copies in 0i64..1200
     ) {
@@ -297,7 +298,7 @@ proptest! {
     }
 
     #[test]
-    fn any_bytes_are_a_lease_or_refused(value in prop::collection::vec(any::<u8>(), 0..40)) {
+    fn decoding_arbitrary_lease_bytes_does_not_panic(value in prop::collection::vec(any::<u8>(), 0..40)) {
         let _ = Lessor::from_bucket([&value[..]], 2);
     }
 }

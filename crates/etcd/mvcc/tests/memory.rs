@@ -7,13 +7,13 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use bytes::Bytes;
 use mvcc::Store;
 
-/// Counts what is allocated and not given back.
+/// An allocator that counts live and peak bytes.
 struct Counting;
 
 static LIVE: AtomicUsize = AtomicUsize::new(0);
 static PEAK: AtomicUsize = AtomicUsize::new(0);
 
-// SAFETY: every call goes to the system's allocator as it came.
+// SAFETY: every call is forwarded unchanged to the system allocator.
 unsafe impl GlobalAlloc for Counting {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         let live = LIVE.fetch_add(layout.size(), Ordering::Relaxed) + layout.size();
@@ -34,7 +34,7 @@ static COUNTING: Counting = Counting;
 
 const REVISIONS: usize = 50_000;
 
-/// Puts in transactions of their own, over `keys` keys in turn.
+/// A store with one put per transaction, cycling through `keys` keys.
 fn filled(keys: usize, value_bytes: usize) -> Store {
     let mut store = Store::new();
     for n in 0..REVISIONS {
@@ -48,7 +48,7 @@ fn filled(keys: usize, value_bytes: usize) -> Store {
 
 #[test]
 fn a_revision_takes_little_more_than_its_value() {
-    // Beyond the value: with a key of its own, and with one that is put again and again.
+    // The overhead beyond the value, for unique keys and for keys that are overwritten.
     for (keys, value_bytes, most) in
         [(REVISIONS, 8, 400), (REVISIONS, 256, 400), (1000, 8, 200), (1000, 256, 200), (1, 8, 200)]
     {

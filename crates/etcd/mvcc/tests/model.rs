@@ -1,5 +1,5 @@
-//! The whole crate against a naive model: a map of pairs for every revision, nothing else. Whatever is
-//! done, both answer the same, and a store made of its own bucket goes on as if nothing had been.
+//! Property tests against a naive model that keeps a full map of pairs per revision. Both must
+//! answer every operation alike, also after the store is restored from its bucket.
 
 use bytes::Bytes;
 use mvcc::{Change, Entry, Lessor, RangeOptions, Rules, Store, request, txn as txns};
@@ -20,7 +20,7 @@ enum Op {
     Delete(DeleteRangeRequest),
     Range(RangeRequest),
     Txn(TxnRequest),
-    /// Back from the current revision.
+    /// Compacts this many revisions behind the current one.
     Compact(i64),
     Grant(i64),
     Revoke(i64),
@@ -129,7 +129,7 @@ fn told(changes: Vec<Change>) -> Told {
     changes.into_iter().map(|c| (c.kv.key, c.deleted, c.kv.mod_revision)).collect()
 }
 
-/// Store and lessor out of the bytes of their buckets.
+/// Restores the store and lessor from their encoded buckets.
 fn restarted(store: &Store, lessor: &Lessor) -> (Store, Lessor) {
     let entries = store
         .key_bucket()
@@ -142,7 +142,7 @@ fn restarted(store: &Store, lessor: &Lessor) -> (Store, Lessor) {
     (back, leases)
 }
 
-/// What a member has, next to the model of it.
+/// The store and lessor under test, and their model.
 struct Pair {
     store: Store,
     lessor: Lessor,
@@ -168,7 +168,7 @@ impl Pair {
                 let check = txns::check(request, 128, store.rules());
                 let wanted = if refused { Err(error::duplicate_key()) } else { Ok(()) };
                 prop_assert_eq!(check, wanted);
-                // What is refused is applied too: even then, it is whole or nothing.
+                // Invalid transactions are applied too: they must still be atomic.
                 if txns::is_read_only(request) {
                     let wanted = model.txn(request).map(|(response, _)| response);
                     prop_assert_eq!(txns::read(store, request), wanted);
@@ -202,7 +202,7 @@ impl Pair {
         Ok(())
     }
 
-    /// Every readable revision, and every lease.
+    /// Compares every readable revision and every lease.
     fn compare(&self) -> Result<(), TestCaseError> {
         let Pair { store, lessor, model } = self;
         prop_assert_eq!((store.rev(), store.compact_rev()), (model.rev, model.compacted));
@@ -226,7 +226,7 @@ impl Pair {
 
 proptest! {
     #[test]
-    fn whatever_is_done_the_store_answers_as_the_model(
+    fn random_operations_match_the_model(
         ops in prop::collection::vec(any_op(), 1..60), old in any::<bool>()
     ) {
         let rules = if old { Rules::V3_4 } else { Rules::V3_6 };
@@ -241,7 +241,7 @@ proptest! {
     }
 
     #[test]
-    fn any_bytes_are_an_entry_or_refused(
+    fn decoding_arbitrary_entry_bytes_does_not_panic(
         key in prop::collection::vec(any::<u8>(), 0..20),
         value in prop::collection::vec(any::<u8>(), 0..40),
         rev in (1i64..i64::MAX, 0i64..), tombstone: bool

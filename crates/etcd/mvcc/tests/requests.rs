@@ -1,4 +1,4 @@
-//! The KV requests: checks, ranges with their sorting and limits, puts that keep a part, deletes.
+//! KV requests: validation, range sorting and limits, `ignore_value` and `ignore_lease`, deletes.
 
 use bytes::Bytes;
 use mvcc::{Lessor, Rules, Store, request};
@@ -34,7 +34,7 @@ fn keys(store: &Store, request: &RangeRequest) -> (String, bool, i64) {
 }
 
 #[test]
-fn requests_without_a_key_or_with_too_much_are_refused() {
+fn requests_without_a_key_or_with_conflicting_fields_are_rejected() {
     let put = |key: &str, value: &str, ignore_value, ignore_lease, lease| {
         let request = PutRequest { ignore_value, ignore_lease, lease, ..put_request(key, value) };
         request::check_put(&request)
@@ -62,10 +62,10 @@ fn requests_without_a_key_or_with_too_much_are_refused() {
     }
 }
 
-/// Q6 to Q9 on a store where each target sorts another way: b has the newest change and two
-/// versions, c is the oldest, a has the greatest value.
+/// Each sort target orders this store differently: b has the newest change and two versions, c is
+/// the oldest, a has the greatest value.
 #[test]
-fn ranges_sort_filter_and_cut_as_etcd_does() {
+fn ranges_sort_filter_and_limit_as_etcd_does() {
     let store = store(&[("c", "2"), ("b", "0"), ("a", "9"), ("b", "1")]);
     let ask = |order: SortOrder, target: SortTarget, limit| RangeRequest {
         sort_order: order as i32,
@@ -87,9 +87,9 @@ fn ranges_sort_filter_and_cut_as_etcd_does() {
         (ask(Ascend, Mod, 0), "c a b", false),
         (ask(Ascend, Value, 0), "b c a", false),
         (ask(Descend, Version, 1), "b", true),
-        // No order means ascending by the target (Q7) ...
+        // No order means ascending by the target ...
         (ask(None, Create, 0), "c b a", false),
-        // ... but then the limit cuts first, in order of keys (Q6b): c is not even fetched.
+        // ... but then the limit applies first, in key order, so c is not even fetched.
         (ask(None, Create, 1), "b", true),
         (ask(Ascend, Create, 1), "c", true),
         (RangeRequest { min_mod_revision: 4, ..all() }, "a b", false),
@@ -107,7 +107,7 @@ fn ranges_sort_filter_and_cut_as_etcd_does() {
 }
 
 #[test]
-fn a_limit_with_a_target_but_no_order_sorts_only_what_the_limit_and_one_more_fetch() {
+fn a_sort_target_without_an_order_sorts_only_limit_plus_one_keys() {
     let store = store(&[("b", ""), ("c", ""), ("a", ""), ("d", "")]);
     let create = SortTarget::Create as i32;
     let request = RangeRequest { limit: 2, sort_target: create, ..all() };
@@ -115,7 +115,7 @@ fn a_limit_with_a_target_but_no_order_sorts_only_what_the_limit_and_one_more_fet
 }
 
 #[test]
-fn old_revisions_are_readable_until_compaction_and_the_header_tells_the_current_one() {
+fn old_revisions_are_readable_until_compacted() {
     let mut store = store(&[("a", "1"), ("a", "2"), ("b", "1")]);
     let at = |revision| RangeRequest { revision, ..all() };
     let old = request::range(&store, &at(2)).expect("revision 2");
@@ -129,7 +129,7 @@ fn old_revisions_are_readable_until_compaction_and_the_header_tells_the_current_
 }
 
 #[test]
-fn puts_keep_what_they_are_told_to_keep() {
+fn puts_honour_ignore_value_and_ignore_lease() {
     let (mut store, mut lessor) = (Store::new(), Lessor::new(1));
     let keep_value = PutRequest { ignore_value: true, lease: 7, ..put_request("k", "") };
     let refused = request::put(&mut store, &mut lessor, &keep_value);
@@ -161,7 +161,7 @@ fn puts_keep_what_they_are_told_to_keep() {
 }
 
 #[test]
-fn deletes_count_and_tell_what_was_there_and_move_the_revision_only_if_something_was() {
+fn deletes_return_prev_kvs_and_empty_ones_keep_the_revision() {
     let mut store = store(&[("a", "1"), ("b", "2"), ("c", "3")]);
     let request = DeleteRangeRequest { key: "a".into(), range_end: "c".into(), prev_kv: true };
     let mut lessor = Lessor::new(1);
@@ -197,7 +197,7 @@ fn reads_in_a_write_see_its_changes_one_revision_ahead() {
 }
 
 #[test]
-fn compaction_makes_room_and_defragmentation_gives_it_back() {
+fn compaction_frees_pages_and_defragmentation_shrinks_the_file() {
     let mut store = Store::new();
     let fresh = store.size_bytes();
     for _ in 0..1000 {
@@ -216,7 +216,7 @@ fn compaction_makes_room_and_defragmentation_gives_it_back() {
 }
 
 #[test]
-fn ranges_answer_as_etcds_integration_tests_want() {
+fn ranges_match_etcds_integration_tests() {
     let Some(lines) = table("etcd-server/range_request.jsonl") else { return };
     let mut requests = 0;
     for case in cases(&lines).iter().filter(|case| case.get("requests").is_some()) {

@@ -1,4 +1,4 @@
-//! A restored store is the store it came from, before and after what happens next.
+//! A restored store equals the original, and still does after further operations.
 
 use bytes::Bytes;
 use mvcc::{Image, RangeOptions, Rules, Store};
@@ -8,7 +8,7 @@ use proptest::prelude::*;
 enum Op {
     Put(u8, u8),
     Delete(u8, u8),
-    /// Back from the current revision.
+    /// Compacts this many revisions behind the current one.
     Compact(i64),
 }
 
@@ -51,7 +51,7 @@ fn seen(store: &Store) -> Vec<Vec<proto::mvccpb::KeyValue>> {
 
 proptest! {
     #[test]
-    fn a_restored_store_goes_on_as_the_one_it_came_from(
+    fn a_restored_store_behaves_like_the_original(
         before in prop::collection::vec(op(), 0..40), after in prop::collection::vec(op(), 0..20)
     ) {
         let mut store = Store::new();
@@ -69,7 +69,7 @@ proptest! {
         prop_assert_eq!(restored.size_bytes(), store.size_bytes());
     }
 
-    /// A compaction that was scheduled when the member went down is made up for (R10).
+    /// A compaction that was scheduled when the member crashed is completed on restore.
     #[test]
     fn a_scheduled_compaction_is_done_when_the_store_is_restored(
         ops in prop::collection::vec(op(), 1..40), back in 0i64..8
@@ -84,7 +84,7 @@ proptest! {
         prop_assert!(restored.entries().eq(store.entries()));
     }
 
-    /// Releases that keep a tombstone at the compacted revision hash as those that do not (C2, H1).
+    /// Releases that keep a tombstone at the compacted revision hash as those that do not.
     #[test]
     fn releases_that_differ_in_tombstones_agree_on_hashes(
         ops in prop::collection::vec(op(), 1..60)
@@ -96,9 +96,9 @@ proptest! {
         prop_assert_eq!(seen(&old), seen(&new));
     }
 
-    /// Entries that no etcd has written: no panic, and the store still takes writes.
+    /// Inconsistent entries cause no panic, and the store still accepts writes.
     #[test]
-    fn a_store_of_odd_entries_is_bearable(
+    fn inconsistent_entries_do_not_panic(
         entries in prop::collection::vec(
             (1i64..6, 0i64..3, any::<bool>(), 0u8..3, any::<i64>(), any::<i64>()), 0..12
         ),
@@ -122,7 +122,7 @@ proptest! {
         }
     }
 
-    /// What is visible at a revision does not change by compaction at or before it.
+    /// A compaction does not change reads at or after its revision.
     #[test]
     fn compaction_changes_nothing_at_or_after_its_revision(
         ops in prop::collection::vec(op(), 1..40), back in 0i64..8

@@ -1,4 +1,4 @@
-//! etcd's own tables for the key index, the tree index, the store and HashKV.
+//! Runs the cases taken from etcd's tests of the key index, the tree index, the store and HashKV.
 
 use std::collections::BTreeSet;
 
@@ -20,7 +20,7 @@ fn text(value: &Value) -> &[u8] {
     value.as_str().expect("a string").as_bytes()
 }
 
-/// The wire's range end of a table's: null is one key, "" all from the key on.
+/// Converts a table's range end to wire form: null is a single key, "" is open-ended.
 fn wire_end(end: &Value) -> Vec<u8> {
     match end.as_str() {
         None => vec![],
@@ -118,7 +118,7 @@ fn key_index_answer(index: &mut KeyIndex, call: &Value, expect: &Value) -> Value
 }
 
 #[test]
-fn the_key_index_answers_as_etcds() {
+fn the_key_index_matches_etcds_test_cases() {
     let Some(lines) = table("etcd-mvcc/key_index.jsonl") else { return };
     let cases = cases(&lines);
     for (n, case) in cases.iter().enumerate() {
@@ -167,7 +167,7 @@ fn tree_index_answer(index: &mut TreeIndex, call: &Value) -> Value {
 }
 
 #[test]
-fn the_tree_index_answers_as_etcds() {
+fn the_tree_index_matches_etcds_test_cases() {
     let Some(lines) = table("etcd-mvcc/tree_index.jsonl") else { return };
     let cases = cases(&lines);
     for (n, case) in cases.iter().enumerate() {
@@ -194,7 +194,7 @@ fn the_tree_index_answers_as_etcds() {
     assert_eq!(cases.len(), 45);
 }
 
-/// The keys of the procedure that comes with the hashes.
+/// The key sequence from which the golden hashes were computed.
 fn pick_key(i: i64) -> &'static str {
     const NAMES: [&str; 7] = ["alice", "bob", "celine", "dominik", "eve", "frederica", "gorge"];
     match (i % 142, i % 71) {
@@ -213,7 +213,7 @@ fn put_kvs(store: &mut Store, rev: i64, count: i64) {
 }
 
 #[test]
-fn hash_kv_is_etcds_bit_by_bit() {
+fn hash_kv_matches_etcds_golden_hashes() {
     let Some(text) = table("etcd-mvcc/hashkv_golden.json") else { return };
     let golden: Value = serde_json::from_str(&text).expect("JSON");
     let mut compared = 0;
@@ -278,7 +278,7 @@ fn hash_kv_agrees_where_tombstones_meet_the_compacted_revision() {
     }
 }
 
-/// A reader's answer in the table's terms.
+/// Converts a range result to the table's format.
 fn range_answer(found: Result<mvcc::RangeResult, Error>, expect: &Value) -> Value {
     let found = match found {
         Ok(found) => found,
@@ -319,7 +319,7 @@ fn event(change: &Change) -> Value {
     json!({"type": "put", "kv": pair_of(&change.kv)})
 }
 
-/// Runs one step inside a write; what it answers.
+/// Runs one step inside a write transaction and returns its result.
 fn write_step(txn: &mut mvcc::WriteTxn<'_>, step: &Value) -> Option<Value> {
     if let Some(put) = step.get("put") {
         let value = Bytes::copy_from_slice(text(&put[1]));
@@ -342,7 +342,7 @@ fn options(step: &Value) -> RangeOptions {
     RangeOptions { limit: field("limit"), rev, count_only: false }
 }
 
-/// All that a step asks to be read, at each revision that it names, errors included.
+/// The results of a step's range at each revision that it lists, including errors.
 fn recorded(store: &Store, step: &Value) -> Vec<Result<mvcc::RangeResult, Error>> {
     let (first, end) = (text(&step["range"][0]), wire_end(&step["range"][1]));
     let revs = step["at_each"].as_array().expect("revisions").iter().map(number);
@@ -350,7 +350,7 @@ fn recorded(store: &Store, step: &Value) -> Vec<Result<mvcc::RangeResult, Error>
         .collect()
 }
 
-/// The store as it comes back from the bytes of its bucket.
+/// Restores the store from its encoded bucket.
 fn restarted(store: &Store) -> Store {
     let entry = |(key, value): (Vec<u8>, Vec<u8>)| {
         Entry::from_bucket(&key, value.into()).expect("what the bucket has")
@@ -358,7 +358,7 @@ fn restarted(store: &Store) -> Store {
     Store::restore(store.key_bucket().map(entry), store.image())
 }
 
-/// What a case needs besides the store.
+/// Results that a case records for later comparison.
 #[derive(Default)]
 struct Memory {
     step: Value,
@@ -366,7 +366,7 @@ struct Memory {
     live: usize,
 }
 
-/// Runs one step about the store as a whole; `None` when it is none.
+/// Runs a step that concerns the whole store; `None` for other steps.
 fn whole_step(store: &mut Store, memory: &mut Memory, step: &Value) -> Option<Value> {
     if let Some(record) = step.get("record") {
         memory.step = record.clone();
@@ -444,7 +444,7 @@ fn check(answer: &Value, step: &Value) {
 }
 
 #[test]
-fn the_store_answers_as_etcds() {
+fn the_store_matches_etcds_test_cases() {
     let Some(lines) = table("etcd-mvcc/store_ops.jsonl") else { return };
     let cases = cases(&lines);
     for case in &cases {

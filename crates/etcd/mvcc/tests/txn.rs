@@ -1,5 +1,4 @@
-//! Transactions: what is refused before they are proposed, what compares say, and that they happen
-//! whole or not at all.
+//! Transactions: validation, compares and atomicity.
 
 use bytes::Bytes;
 use mvcc::{Lessor, Rules, Store, txn as txns};
@@ -47,7 +46,7 @@ fn checks_come_in_etcds_order() {
             then(&[bad_put(PutRequest { ignore_lease: true, lease: 1, ..put_request("a", "") })]),
             Err(error::lease_provided()),
         ),
-        // Each operation is looked at before what they do together.
+        // Each operation is validated before the check for duplicate keys.
         (then(&[put("a", ""), put("a", ""), put("", "")]), Err(error::empty_key())),
         (txn(&[], &[], &[put("a", ""), put("a", "")]), Err(error::duplicate_key())),
     ];
@@ -57,7 +56,7 @@ fn checks_come_in_etcds_order() {
 }
 
 #[test]
-fn what_a_level_uses_is_not_left_for_those_nested_in_it() {
+fn nested_transactions_get_the_remainder_of_max_txn_ops() {
     let puts = |n: usize| (0..n).map(|n| put(&format!("k{n}"), "")).collect::<Vec<_>>();
     let inside = |outer: usize, inner: usize| {
         let mut ops = vec![nested(then(&puts(inner)))];
@@ -71,8 +70,8 @@ fn what_a_level_uses_is_not_left_for_those_nested_in_it() {
     assert_eq!(inside(128, 0), Ok(()), "a level without operations needs no room");
 }
 
-/// Both asymmetries of T6: who comes first matters between siblings, and an endless delete is not
-/// seen.
+/// The two quirks of etcd's duplicate-key check: the order of siblings matters, and open-ended
+/// deletes are ignored.
 #[test]
 fn duplicate_keys_are_looked_for_in_etcds_order() {
     let child = |op: RequestOp| nested(then(&[op]));
@@ -88,7 +87,7 @@ fn duplicate_keys_are_looked_for_in_etcds_order() {
         (then(&[put_a(), delete("\0", "\0")]), Ok(())),
         (then(&[put_a(), delete("b", "a")]), Ok(())),
         (then(&[put_a(), delete("\0", "b")]), dup()),
-        // Joined ranges: neither swallows what lies between, nor loses what it had.
+        // Merging ranges neither covers the gaps between them nor loses keys.
         (then(&[delete("a", "c"), delete("b", "d"), delete("f", "g"), put("e", "")]), Ok(())),
         (then(&[delete("a", "c"), delete("b", "d"), delete("f", "g"), put("c", "")]), dup()),
         (then(&[delete("b", ""), delete("a", "z"), put("y", "")]), dup()),
@@ -117,7 +116,7 @@ fn transactions_nested_too_deep_are_refused_and_not_followed() {
     assert_eq!(txns::read(&member.store, &refused), Err(error::too_many_ops()));
 }
 
-/// An allowed transaction comes through a raft entry and its answer through a decoder.
+/// The deepest allowed transaction decodes from a raft entry, and its response decodes too.
 #[test]
 fn the_deepest_transaction_still_fits_a_decoder() {
     use prost::Message;
@@ -134,7 +133,7 @@ fn the_deepest_transaction_still_fits_a_decoder() {
 }
 
 #[test]
-fn reads_are_told_from_writes_and_local_reads_from_those_that_ask_the_leader() {
+fn transactions_are_classified_as_read_only_or_serializable() {
     let local = |key: &str| {
         op(Request::RequestRange(RangeRequest {
             key: bytes(key),
@@ -157,7 +156,7 @@ fn reads_are_told_from_writes_and_local_reads_from_those_that_ask_the_leader() {
     }
 }
 
-/// T2, T3 on a with value 6 at version 2, created at 2, modified at 3, and b on lease 7.
+/// Key a has value 6, version 2, create revision 2 and mod revision 3. Key b has lease 7.
 #[test]
 fn compares_hold_as_etcds_do() {
     use CompareResult::{Equal, Greater, Less, NotEqual};
@@ -189,7 +188,7 @@ fn compares_hold_as_etcds_do() {
         (compare("none", Create, Equal, None), true),
         (compare("none", Mod, Less, Some(TargetUnion::ModRevision(1))), true),
         (compare("none", Lease, Equal, None), true),
-        // Every key of a range must satisfy it; none of none does.
+        // Every key of a range must satisfy the compare. An empty range acts like a missing key.
         (to(compare("a", Version, Greater, None), "c"), true),
         (to(compare("a", Version, Equal, Some(TargetUnion::Version(2))), "c"), false),
         (to(compare("a", Mod, Greater, Some(TargetUnion::ModRevision(2))), "\0"), true),
@@ -210,7 +209,7 @@ fn compares_hold_as_etcds_do() {
 }
 
 #[test]
-fn all_compares_are_looked_at_before_the_first_change() {
+fn all_compares_are_evaluated_before_the_first_change() {
     let mut member = Member::new();
     let inner = txn(&[absent("a")], &[put("b", "a was not there")], &[put("b", "a was there")]);
     let request = then(&[put("a", "1"), nested(inner), get("a", "c")]);
@@ -225,9 +224,9 @@ fn all_compares_are_looked_at_before_the_first_change() {
     assert_eq!((found.count, found.header.as_ref().map(|header| header.revision)), (2, Some(2)));
 }
 
-/// T9 and the recorded `[5,6]`: a read before the first change answers with the old revision.
+/// Recorded as `[5,6]`: a read before the first change reports the old revision.
 #[test]
-fn each_answer_has_its_revision_and_a_nested_one_none() {
+fn each_response_has_a_revision_except_nested_transactions() {
     let mut member = Member::with(&[("k", "1"), ("a", "1")]);
     let inner = txn(&[], &[put("n", "1")], &[]);
     let request = then(&[get("k", ""), delete("a", ""), nested(inner), get("k", "")]);
@@ -252,7 +251,7 @@ fn a_transaction_that_changes_nothing_does_not_move_the_revision() {
 }
 
 #[test]
-fn whatever_could_fail_on_the_chosen_path_fails_before_the_first_change() {
+fn errors_on_the_selected_path_occur_before_the_first_change() {
     let mut member = Member::with(&[("a", "1"), ("a", "2"), ("b", "1")]);
     member.store.compact(3).expect("a past revision");
     let at = |revision| {
@@ -274,9 +273,9 @@ fn whatever_could_fail_on_the_chosen_path_fails_before_the_first_change() {
     member.refuses(&deep(at(5)), error::future_rev());
     let both = with(PutRequest { ignore_value: true, lease: 9, ..put_request("none", "") });
     member.refuses(&deep(both), error::key_not_found());
-    // A revision that only the transaction itself would make is still to come.
+    // The transaction's own revision counts as a future revision.
     member.refuses(&then(&[put("z", "1"), at(5)]), error::future_rev());
-    // What is not on the path is not looked at.
+    // The branch that is not selected is not checked.
     let other = txn(&[absent("a")], &[leased, at(2)], &[at(3), at(4)]);
     member.apply(&other).expect("the failure branch is fine");
     assert_eq!(txns::read(&member.store, &then(&[at(2)])), Err(error::compacted()));
@@ -297,9 +296,9 @@ fn puts_are_checked_before_ranges_up_to_3_5_and_in_turn_later() {
     assert_eq!(refused(Rules::V3_6), Err(error::future_rev()));
 }
 
-/// T10: the check for duplicate keys lets this through, and etcd would panic half way.
+/// The duplicate-key check accepts this, and etcd would panic halfway through it.
 #[test]
-fn a_put_that_keeps_what_an_endless_delete_took_changes_nothing() {
+fn ignore_value_after_an_open_ended_delete_fails_atomically() {
     let keeps = |key| {
         let put = PutRequest { ignore_value: true, ..put_request(key, "") };
         op(Request::RequestPut(put))
@@ -315,10 +314,10 @@ fn a_put_that_keeps_what_an_endless_delete_took_changes_nothing() {
     assert_eq!((member.value("a"), member.value("b")), (Some(bytes("2")), None));
 }
 
-/// An endless delete and a put of one key in one transaction: the put is what compaction at just that
-/// revision has to keep.
+/// After an open-ended delete and a put of one key in one transaction, a compaction at that
+/// revision must keep the put.
 #[test]
-fn a_key_that_ends_and_begins_in_one_transaction_survives_compaction_to_it() {
+fn a_key_deleted_and_put_in_one_transaction_survives_compaction() {
     for rules in [Rules::V3_4, Rules::V3_6] {
         let mut member = Member { store: Store::with_rules(rules), lessor: Lessor::new(1) };
         member.put(put_request("a", "1")).expect("a put");
@@ -329,7 +328,7 @@ fn a_key_that_ends_and_begins_in_one_transaction_survives_compaction_to_it() {
     }
 }
 
-/// C2 on a deleted key: what a compaction to the very revision of the delete leaves.
+/// Compacts at exactly the revision of a delete.
 #[test]
 fn a_tombstone_at_the_compacted_revision_stays_in_newer_releases_only() {
     for (rules, entries) in [(Rules::V3_4, [0, 0]), (Rules::V3_5, [0, 0]), (Rules::V3_6, [1, 0])] {
@@ -362,7 +361,7 @@ fn leases_move_with_the_keys_of_a_transaction() {
 }
 
 #[test]
-fn a_transaction_costs_what_its_dearer_branch_puts() {
+fn a_transaction_costs_as_much_as_its_more_expensive_branch() {
     use mvcc::quota;
     let inner = then(&[put("abc", "defg")]);
     let request = txn(&[], &[put("a", "1"), get("b", "")], &[delete("a", ""), nested(inner)]);

@@ -1,4 +1,4 @@
-//! etcd's own tables for transactions, and the model of its robustness tests.
+//! Runs the transaction cases taken from etcd's integration tests and its robustness model.
 
 use mvcc::{RangeOptions, Rules, request, txn as txns};
 use proto::Status;
@@ -67,7 +67,7 @@ fn txn_of(fields: &Value) -> TxnRequest {
 }
 
 #[test]
-fn keys_written_twice_are_refused_as_etcds_integration_tests_want() {
+fn duplicate_keys_match_etcds_integration_tests() {
     let Some(lines) = table("etcd-server/txn_duplicate_keys.jsonl") else { return };
     let cases = cases(&lines);
     for case in &cases {
@@ -79,7 +79,7 @@ fn keys_written_twice_are_refused_as_etcds_integration_tests_want() {
 }
 
 #[test]
-fn too_many_operations_are_refused_as_etcds_integration_tests_want() {
+fn the_operation_limit_matches_etcds_integration_tests() {
     let Some(lines) = table("etcd-server/txn_too_many_ops.jsonl") else { return };
     let cases = cases(&lines);
     for case in &cases {
@@ -110,7 +110,7 @@ fn too_many_operations_are_refused_as_etcds_integration_tests_want() {
     assert_eq!(cases.len(), 4);
 }
 
-/// One step of the table of puts that keep a part: what it answers, as a text or none.
+/// Runs one step of `put_ignore.jsonl` and returns its error message, if any.
 fn put_ignore_step(member: &mut Member, step: &Value) -> Option<String> {
     let (kind, fields) = step["op"].as_object().expect("one").iter().next().expect("one");
     let done = match kind.as_str() {
@@ -137,7 +137,7 @@ fn put_ignore_step(member: &mut Member, step: &Value) -> Option<String> {
 }
 
 #[test]
-fn puts_that_keep_a_part_do_as_etcds_integration_tests_want() {
+fn ignore_value_and_ignore_lease_match_etcds_integration_tests() {
     let Some(lines) = table("etcd-server/put_ignore.jsonl") else { return };
     let mut steps = 0;
     for case in cases(&lines) {
@@ -177,7 +177,7 @@ fn model_txn(request: &Value) -> TxnRequest {
     txn(&compares, &ops("then"), &ops("else"))
 }
 
-/// What the core answers to one request of etcd's model, in the model's terms.
+/// Runs one request of etcd's model and returns the response in the model's format.
 fn model_step(member: &mut Member, request: &Value) -> Option<Value> {
     let id = || request["id"].as_i64().expect("a lease");
     match request["type"].as_str().expect("a type") {
@@ -232,10 +232,10 @@ fn model_step(member: &mut Member, request: &Value) -> Option<Value> {
     }
 }
 
-/// Operations that the model accepts must come out the same here; those it rejects are for checkers.
-/// A rejected range is run too, and must come out otherwise.
+/// Operations that the model accepts must give the same result here. Rejected ones exist to test
+/// checkers; rejected ranges are run too, and must give a different result.
 #[test]
-fn the_core_answers_as_the_model_of_etcds_robustness_tests() {
+fn the_store_matches_etcds_robustness_model() {
     let Some(lines) = table("etcd-robustness/model_common.jsonl") else { return };
     let (mut same, mut other, mut skipped) = (0, 0, 0);
     let cases = cases(&lines);

@@ -1,4 +1,4 @@
-//! The watch hub, rule by rule (W1 to W16).
+//! Example-based tests of the watch hub.
 
 use bytes::Bytes;
 use mvcc::{Store, WatchHub, WatchOptions};
@@ -52,7 +52,7 @@ impl Lab {
         self.store.compact(rev).expect("a revision to compact");
     }
 
-    /// Creates on stream 1; the responses of this very call.
+    /// Creates a watcher on stream 1 and returns the immediate responses.
     fn create(&mut self, request: WatchCreateRequest) -> Vec<WatchResponse> {
         self.hub.create(&self.store, 1, &request, None);
         self.take()
@@ -67,7 +67,7 @@ impl Lab {
         self.take()
     }
 
-    /// What all events say that have come, in etcdctl's manner.
+    /// The pending events, formatted like etcdctl's.
     fn events(&mut self) -> Vec<String> {
         self.take().iter().flat_map(|response| &response.events).map(shown).collect()
     }
@@ -152,7 +152,7 @@ fn a_future_watcher_is_silent_until_then() {
 }
 
 #[test]
-fn a_negative_start_is_refused_before_all_else_or_sees_no_history() {
+fn a_negative_start_is_rejected_first_or_gets_no_history() {
     let mut new = lab();
     new.hub.create(&new.store, 1, &on("b", "a", -1), Some("denied".into()));
     let responses = new.take();
@@ -177,7 +177,7 @@ fn a_negative_start_is_refused_before_all_else_or_sees_no_history() {
 }
 
 #[test]
-fn ids_are_given_in_order_around_those_taken() {
+fn watch_ids_are_assigned_in_order_skipping_those_in_use() {
     let mut lab = lab();
     let mut id = |watch_id| {
         let request = WatchCreateRequest { watch_id, ..on("a", "", 0) };
@@ -197,7 +197,7 @@ fn ids_are_given_in_order_around_those_taken() {
 }
 
 #[test]
-fn ids_of_two_streams_have_nothing_to_do_with_each_other() {
+fn watch_ids_are_per_stream() {
     let mut lab = lab();
     lab.hub.open(2, 0, 0);
     for stream in [1, 2] {
@@ -210,7 +210,7 @@ fn ids_of_two_streams_have_nothing_to_do_with_each_other() {
 }
 
 #[test]
-fn without_permission_nothing_is_watched_and_the_reason_is_the_full_text() {
+fn a_denied_watch_is_cancelled_with_the_full_status_text() {
     let mut lab = lab();
     let text = "rpc error: code = PermissionDenied desc = etcdserver: permission denied";
     lab.hub.create(&lab.store, 1, &on("b", "a", 0), Some(text.into()));
@@ -297,7 +297,7 @@ fn a_compaction_overtakes_a_watcher_that_catches_up() {
     assert_eq!(rest, ["PUT a=6@6", "PUT a=7@7"]);
     lab.put("a", "8");
     assert_eq!(lab.events(), ["PUT a=8@8"]);
-    // The id is the client's until it cancels.
+    // The ID stays in use until the client cancels the watch.
     assert_eq!(lab.hub.watcher_count(), 1);
     assert_eq!(lab.progress(), []);
     lab.hub.cancel(&lab.store, 1, 0);
@@ -318,7 +318,7 @@ fn a_write_is_one_response_to_each_watcher_with_all_its_changes_in_order() {
         .iter()
         .map(|r| (r.watch_id, rev(r), r.events.iter().map(shown).collect()))
         .collect();
-    // A key deleted and put in one write is a new key: no pair before the put.
+    // A key deleted and put in one write is a new key, so the put has no `prev_kv`.
     let a = ["DELETE a=@3 was old@2", "PUT a=new@3"].map(String::from);
     let both = ["DELETE a=@3 was old@2", "PUT aa=1@3", "PUT a=new@3", "DELETE aa=@3"];
     assert_eq!(all, [(0, 3, a.to_vec()), (1, 3, both.map(String::from).to_vec())]);
@@ -329,7 +329,7 @@ fn a_write_is_one_response_to_each_watcher_with_all_its_changes_in_order() {
 }
 
 #[test]
-fn filters_leave_out_puts_or_deletes_and_then_say_nothing() {
+fn filters_drop_puts_or_deletes_without_empty_responses() {
     for (filters, wanted) in [
         (vec![], vec!["PUT a=1@2", "DELETE a=@3"]),
         (vec![0], vec!["DELETE a=@3"]),
@@ -352,7 +352,7 @@ fn filters_leave_out_puts_or_deletes_and_then_say_nothing() {
 }
 
 #[test]
-fn the_pair_before_comes_only_to_those_who_want_it() {
+fn prev_kv_is_sent_only_on_request() {
     let mut lab = lab();
     lab.create(on("a", "", 0));
     lab.create(WatchCreateRequest { prev_kv: true, ..on("a", "", 0) });
@@ -362,7 +362,7 @@ fn the_pair_before_comes_only_to_those_who_want_it() {
 }
 
 #[test]
-fn progress_is_promised_only_when_the_whole_stream_is_synced() {
+fn progress_is_reported_only_when_the_whole_stream_is_synced() {
     let mut lab = lab();
     lab.put("a", "1");
     assert_eq!(lab.progress(), [], "no watcher");
@@ -386,7 +386,7 @@ fn older_servers_answer_a_progress_request_at_once() {
 }
 
 #[test]
-fn idle_watchers_hear_of_the_progress_every_interval_but_not_after_an_event() {
+fn only_idle_watchers_get_periodic_progress_notifications() {
     let options = WatchOptions { progress_interval_us: 10 * SECOND, ..WatchOptions::default() };
     let mut lab = lab_with(options);
     lab.hub.open(2, SECOND, 5 * SECOND);
@@ -419,7 +419,7 @@ fn idle_watchers_hear_of_the_progress_every_interval_but_not_after_an_event() {
 }
 
 #[test]
-fn a_large_response_comes_in_pieces_to_those_who_asked() {
+fn a_large_response_is_fragmented_on_request() {
     let mut lab = lab();
     lab.create(on("a", "b", 0));
     lab.create(WatchCreateRequest { fragment: true, ..on("a", "b", 0) });
@@ -432,7 +432,7 @@ fn a_large_response_comes_in_pieces_to_those_who_asked() {
 }
 
 #[test]
-fn a_round_takes_512_and_a_full_round_is_followed_by_another_at_once() {
+fn catch_up_serves_512_watchers_per_round_in_fair_order() {
     let mut lab = lab();
     for _ in 0..1200 {
         lab.put("a", "1");
@@ -446,8 +446,8 @@ fn a_round_takes_512_and_a_full_round_is_followed_by_another_at_once() {
         ticks += 1;
         first.extend(lab.tick(0).iter().map(|response| response.watch_id));
     }
-    // The first 512 need two turns and get nobody through, so the tick ends. In the next tick 88
-    // more of them get their first half, the 424 after them are through, and so on to the end.
+    // The first 512 need two batches, so none becomes synced and the tick ends. In the next tick 88
+    // more get their first batch, the 424 after them become synced, and the rounds continue.
     assert_eq!(ticks, 2);
     assert_eq!(first.len(), 1300 + 600);
     let ids: Vec<i64> = (0..1300).chain(0..600).collect();
@@ -486,9 +486,9 @@ fn a_closed_stream_is_forgotten() {
     assert_eq!(lab.hub.unsynced_count(), 0);
 }
 
-/// A snapshot from the leader takes the place of the store, and nobody tells the hub.
+/// A snapshot from the leader replaces the store without notifying the hub.
 #[test]
-fn revisions_that_passed_the_hub_by_are_caught_up_on() {
+fn watchers_catch_up_on_revisions_that_the_hub_missed() {
     let mut lab = lab();
     lab.create(on("a", "", 0));
     lab.create(on("a", "", 4));
@@ -509,7 +509,7 @@ fn revisions_that_passed_the_hub_by_are_caught_up_on() {
 }
 
 #[test]
-fn a_thousand_watchers_of_one_key_hear_nothing_of_a_hundred_thousand_others() {
+fn many_watchers_get_no_events_for_many_unrelated_writes() {
     let mut lab = lab();
     for n in 0..1000 {
         lab.create(on("watched", "", 0));

@@ -1,5 +1,5 @@
-//! What a watch promises (G3), against a plain log of everything that was written: events come in
-//! order, once, without a gap, whole revisions together, and word of progress is true.
+//! The watch guarantees, checked against a plain log of all writes: events arrive in order, once,
+//! without gaps and in whole revisions, and progress notifications are accurate.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,9 +21,9 @@ enum Write {
 #[derive(Clone, Debug)]
 enum Op {
     Txn(Vec<Write>),
-    /// As by a snapshot: the store moves on and the hub is not told.
+    /// Advances the store without notifying the hub, like a snapshot.
     Silent(Vec<Write>),
-    /// Below the current revision by so many.
+    /// Compacts this many revisions behind the current one.
     Compact(i64),
     Create {
         stream: StreamId,
@@ -99,9 +99,9 @@ struct Watch {
     prev_kv: bool,
     progress: bool,
     start: i64,
-    /// All before this revision has come.
+    /// All events before this revision have arrived.
     next: i64,
-    /// Whether it was synced from the beginning, so that it is owed every event at once.
+    /// Whether it was synced from the start, and so must get every event immediately.
     live: bool,
     compacted: bool,
 }
@@ -136,7 +136,7 @@ impl World {
         }
     }
 
-    /// Writes into store, log and model, each by its own means.
+    /// Applies the writes independently to the store, the log and the model.
     fn write(&mut self, writes: &[Write], told: bool) {
         let rev = self.store.rev() + 1;
         let before = self.pairs.clone();
@@ -144,7 +144,7 @@ impl World {
         let mut txn = self.store.write();
         for (n, write) in writes.iter().enumerate() {
             let (first, end) = match write {
-                // Transactions refuse to put again what they deleted (T6), and a compaction at just
+                // Transactions reject a put of a key that they deleted, and a compaction at exactly
                 // that revision would not keep it.
                 Write::Put(key) if ended.contains(key) => continue,
                 Write::Put(key) => {
@@ -193,7 +193,7 @@ impl World {
         }
     }
 
-    /// What a watcher is owed of the revisions from its next one up to `upto`.
+    /// The events that a watcher must still receive, up to revision `upto`.
     fn owed(&self, watch: &Watch, upto: i64) -> Vec<Event> {
         let keys = KeyRange::from_wire(&watch.key, &watch.end);
         self.log
@@ -211,8 +211,8 @@ impl World {
             .collect()
     }
 
-    /// Of the compacted revision itself only the last change to each key stays, so that a watcher
-    /// that has not had the others will never have them.
+    /// At the compacted revision only the last change to each key survives, so a watcher that has
+    /// not received the others never will.
     fn compact(&mut self, rev: i64) {
         if self.store.compact(rev).is_err() {
             return;
@@ -224,7 +224,8 @@ impl World {
         self.log.reverse();
     }
 
-    /// Whether a word of progress at `rev` is true for a watcher; from then on it is held to it.
+    /// Asserts that a progress notification at `rev` is accurate, and allows no earlier events
+    /// after it.
     fn progress_is_true(&mut self, who: (StreamId, i64), rev: i64) {
         let watch = &self.watches[&who];
         assert!(!watch.compacted && watch.start <= rev, "{who:?} is not there yet");
@@ -317,7 +318,8 @@ impl World {
     fn progress(&mut self, stream: StreamId) {
         self.hub.progress(&self.store, stream);
         let own = || self.watches.iter().filter(|((to, _), _)| *to == stream).map(|(_, w)| w);
-        // Who was always synced must be promised something once its start has come.
+        // Watchers that were always synced must get a response once their start revision is
+        // reached.
         let rev = self.store.rev();
         let sure = own().count() > 0 && own().all(|watch| watch.live && watch.start <= rev);
         let responses = self.hub.take();
@@ -363,7 +365,7 @@ impl World {
         self.gather();
     }
 
-    /// Takes what came; whoever is synced has everything.
+    /// Checks the pending responses, and that synced watchers have all their events.
     fn gather(&mut self) {
         for (stream, response) in self.hub.take() {
             self.response(stream, &response);
@@ -375,7 +377,7 @@ impl World {
         assert_eq!(self.hub.watcher_count(), alive);
     }
 
-    /// Lets everyone catch up: nobody is owed anything then, and every promise is given.
+    /// Lets all watchers catch up, then checks that no events are missing and progress is reported.
     fn settle(&mut self) {
         for _ in 0..1000 {
             self.step(&Op::Sync);
@@ -402,7 +404,7 @@ impl World {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(1000))]
     #[test]
-    fn a_watch_keeps_its_promises(
+    fn watch_guarantees_hold(
         ops in vec(op(), 1..80),
         batch_revs in 1usize..5,
         round_watchers in 1usize..4,
@@ -418,9 +420,9 @@ proptest! {
     }
 }
 
-/// The property above would hold for a hub that never says anything; this run says a lot.
+/// Guards against a vacuous property: this run must deliver many events.
 #[test]
-fn the_checks_above_have_something_to_check() {
+fn the_watch_property_is_not_vacuous() {
     let mut world = World::new(WatchOptions { batch_revs: 2, ..WatchOptions::default() });
     let writes = [Write::Put(b'a'), Write::Put(b'b'), Write::Delete(b'a'), Write::Put(b'c')];
     for n in 0..40 {

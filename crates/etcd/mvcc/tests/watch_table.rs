@@ -1,4 +1,4 @@
-//! etcd's own table for watches.
+//! Runs the watch test cases taken from etcd's tests.
 
 use std::collections::BTreeMap;
 
@@ -18,7 +18,7 @@ fn bytes(value: &Value) -> Bytes {
     Bytes::copy_from_slice(value.as_str().expect("a string").as_bytes())
 }
 
-/// The wire's range end of a table's: null is one key, "" all from the key on.
+/// Converts a table's range end to wire form: null is a single key, "" is open-ended.
 fn wire_end(end: &Value) -> Bytes {
     match end.as_str() {
         None => Bytes::new(),
@@ -33,7 +33,7 @@ struct Case {
     hub: WatchHub,
     stream: StreamId,
     names: BTreeMap<String, i64>,
-    /// Responses that no step has asked for yet; those that create are not among them.
+    /// Responses that no step has consumed yet, excluding creation responses.
     waiting: Vec<WatchResponse>,
 }
 
@@ -207,7 +207,7 @@ impl Case {
         }
     }
 
-    /// The steps that only look, or change nothing that answers.
+    /// Runs a step that has no result to compare.
     fn look(&mut self, step: &Value) {
         let (name, argument) = step.as_object().expect("a step").iter().next().expect("a name");
         match name.as_str() {
@@ -260,7 +260,7 @@ fn event(event: &Event) -> Value {
 }
 
 #[test]
-fn watches_answer_as_etcds() {
+fn watches_match_etcds_test_cases() {
     let Some(lines) = table("watch_ops.jsonl") else { return };
     let cases = cases(&lines);
     for case in &cases {

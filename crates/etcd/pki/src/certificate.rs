@@ -1,6 +1,7 @@
-//! An X.509 certificate, parsed (Go's `x509.ParseCertificate`).
+//! X.509 certificate parsing (Go's `x509.ParseCertificate`).
 //!
-//! Extensions that the checks never ask for stay as they came. Text of any string type is read as UTF-8.
+//! Extensions that verification does not need are kept unparsed. All string types are read as
+//! UTF-8.
 
 use core::net::IpAddr;
 
@@ -14,10 +15,10 @@ use crate::key::PublicKey;
 use crate::name::Name;
 use crate::time::read_time;
 
-/// A certificate. What it says is not checked yet: see [`verify`](crate::verify).
+/// A parsed but unverified certificate: see [`verify`](crate::verify).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Certificate {
-    /// The whole, in DER.
+    /// The whole certificate, in DER.
     pub der: Vec<u8>,
     /// The part that is signed.
     pub(crate) signed: Vec<u8>,
@@ -53,10 +54,10 @@ pub struct Certificate {
     pub extensions: Vec<Extension>,
 }
 
-/// What the extended key usage extension lists.
+/// The contents of the extended key usage extension.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct ExtKeyUsages {
-    /// There is such an extension with something in it.
+    /// The extension is present and not empty.
     pub(crate) limited: bool,
     pub(crate) any: bool,
     pub(crate) server: bool,
@@ -78,7 +79,7 @@ impl Certificate {
         }
     }
 
-    /// The key that signed it, as it says; empty if it does not.
+    /// The authority key identifier; empty if there is none.
     pub fn authority_key_id(&self) -> Vec<u8> {
         let mut ids = self.extensions.iter().filter_map(|extension| match extension.content() {
             Some(Content::AuthorityKeyId(id)) => Some(id),
@@ -111,7 +112,7 @@ fn parse(der: &[u8]) -> Result<Certificate, NotDer> {
         None => 0,
     };
     let serial = der::unsigned(body.contents(der::INTEGER)?)?;
-    // The algorithm stands in the signed part too, so that nobody can put another beside it.
+    // The signed part repeats the algorithm, so that an attacker cannot substitute another.
     if body.element(der::SEQUENCE)?.whole != algorithm.whole || version > 2 {
         return Err(NotDer);
     }
@@ -146,7 +147,7 @@ fn parse(der: &[u8]) -> Result<Certificate, NotDer> {
         signature: signature.to_vec(),
         extensions: Vec::new(),
     };
-    // Unique ids, which nobody uses.
+    // Skip the obsolete unique IDs.
     for number in [1, 2] {
         body.optional(der::context_primitive(number))?;
     }
@@ -162,7 +163,7 @@ fn parse(der: &[u8]) -> Result<Certificate, NotDer> {
 }
 
 impl Certificate {
-    /// Takes out of an extension what the checks ask for.
+    /// Extracts the fields that verification needs from an extension.
     fn heed(&mut self, extension: &Extension) -> Result<(), NotDer> {
         match extension.read()? {
             Content::BasicConstraints { is_ca, path_len_max } => {
@@ -189,7 +190,7 @@ impl Certificate {
                 }
             }
             Content::SubjectKeyId(id) => self.subject_key_id = id,
-            // It says nothing that the checks need.
+            // Not needed for verification.
             Content::AuthorityKeyId(_) => {}
             Content::Other => self.has_unhandled_critical |= extension.is_critical,
         }
@@ -197,7 +198,7 @@ impl Certificate {
     }
 }
 
-/// A number of any length in decimal. X.509 allows serial numbers of 20 bytes; longer ones are cut.
+/// Formats a big-endian number in decimal, using at most 64 bytes. X.509 serials have up to 20.
 pub fn decimal(digits: &[u8]) -> String {
     let mut rest = digits[..digits.len().min(64)].to_vec();
     let mut text = String::new();

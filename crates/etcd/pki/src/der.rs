@@ -1,9 +1,9 @@
-//! DER: the part of ASN.1's distinguished encoding that certificates and keys use.
+//! The subset of ASN.1 DER that certificates and keys use.
 //!
-//! Reading is strict as Go's `cryptobyte` is: tags of one byte, lengths definite, minimal and within
-//! what is there. Nothing is allocated by what a length claims.
+//! Parsing is as strict as Go's `cryptobyte`: tags are one byte, and lengths are definite, minimal
+//! and within the input. Nothing is allocated based on a declared length.
 
-/// Bytes that are not what they should be.
+/// Malformed DER.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct NotDer;
 
@@ -35,13 +35,13 @@ pub(crate) const fn context_primitive(number: u8) -> u8 {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Element<'a> {
     pub(crate) tag: u8,
-    /// What is inside.
+    /// Without tag and length.
     pub(crate) contents: &'a [u8],
     /// With tag and length.
     pub(crate) whole: &'a [u8],
 }
 
-/// Elements that stand one after the other.
+/// A reader of consecutive elements.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Reader<'a> {
     bytes: &'a [u8],
@@ -56,7 +56,7 @@ impl<'a> Reader<'a> {
         self.bytes.is_empty()
     }
 
-    /// The next element, whatever it is.
+    /// The next element, with any tag.
     pub(crate) fn any(&mut self) -> Result<Element<'a>, NotDer> {
         let [tag, first, rest @ ..] = self.bytes else { return Err(NotDer) };
         if tag & 0x1f == 0x1f {
@@ -130,13 +130,13 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Nothing may follow.
+    /// Fails if any input remains.
     pub(crate) fn end(self) -> Result<(), NotDer> {
         if self.is_empty() { Ok(()) } else { Err(NotDer) }
     }
 }
 
-/// The digits of an integer that is not negative, without the zero before them.
+/// The bytes of a non-negative integer, without the leading zero.
 pub(crate) fn unsigned(contents: &[u8]) -> Result<&[u8], NotDer> {
     match contents {
         [] | [0x80..=0xff, ..] | [0, 0..=0x7f, ..] => Err(NotDer),
@@ -145,7 +145,7 @@ pub(crate) fn unsigned(contents: &[u8]) -> Result<&[u8], NotDer> {
     }
 }
 
-/// An element of these contents.
+/// Encodes an element.
 pub(crate) fn write(tag: u8, contents: &[u8]) -> Vec<u8> {
     let length = contents.len();
     let mut out = vec![tag];
@@ -161,7 +161,7 @@ pub(crate) fn write(tag: u8, contents: &[u8]) -> Vec<u8> {
     out
 }
 
-/// An element of elements.
+/// Encodes a constructed element.
 pub(crate) fn write_all(tag: u8, parts: &[Vec<u8>]) -> Vec<u8> {
     write(tag, &parts.concat())
 }
@@ -225,7 +225,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn elements_come_back_as_they_went(tag in 0u8..0x1f, length in 0usize..70_000) {
+        fn elements_round_trip(tag in 0u8..0x1f, length in 0usize..70_000) {
             let contents = vec![7; length];
             let written = [write(tag, &contents), vec![1, 1, 0xff]].concat();
             let mut reader = Reader::new(&written);
@@ -235,7 +235,7 @@ mod tests {
         }
 
         #[test]
-        fn no_bytes_make_it_panic_or_run_on(bytes in prop::collection::vec(any::<u8>(), 0..64)) {
+        fn arbitrary_bytes_do_not_panic_or_loop(bytes in prop::collection::vec(any::<u8>(), 0..64)) {
             let mut reader = Reader::new(&bytes);
             let mut elements = 0;
             while let Ok(element) = reader.any() {

@@ -1,10 +1,10 @@
-//! Digests, and the algorithms of signatures that are made of them.
+//! Hash functions and signature algorithms.
 
 use sha2::{Digest as _, Sha256, Sha384, Sha512};
 
 use crate::der::{self, NotDer, Reader};
 
-/// What a message comes down to before it is signed.
+/// The hash function applied to a message before signing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Digest {
     Sha256,

@@ -1,9 +1,9 @@
-//! Why a file does not load or a certificate is refused, in Go's words.
+//! Errors from loading files and verifying certificates, with Go's messages.
 
 use std::fmt;
 
-/// What can be wrong. The texts are those of `crypto/tls` and `crypto/x509`, but for
-/// [`Error::NotInLab`].
+/// A loading or verification error. The messages are those of `crypto/tls` and `crypto/x509`,
+/// except for [`Error::NotInLab`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Error {
     /// A certificate file without any PEM block.
@@ -18,20 +18,20 @@ pub enum Error {
     CertificateForKey,
     /// A key file with other blocks only; their labels.
     NoKeyBlock(Vec<String>),
-    /// A block that says it is a key and is none.
+    /// A private key block that does not parse.
     BadKey,
     KeyTypeMismatch,
     KeyMismatch,
     /// A certificate that does not parse; which part of it.
     Malformed(&'static str),
-    /// Something that real tools take and the lab does not; what it is.
+    /// The named feature is supported by real tools but not by the lab.
     NotInLab(&'static str),
-    /// Not the time for it; Go's sentence about the two times.
+    /// Expired or not yet valid; holds Go's comparison of the two times.
     Expired(String),
-    /// No chain to an authority. The hint is for a candidate that has the right name: why it is not
-    /// the one, and what it is called.
+    /// No chain to a trusted CA. The hint describes a candidate with a matching subject: why it was
+    /// rejected, and its name.
     UnknownAuthority(Option<(Box<Error>, String)>),
-    /// A name that the certificate does not have; the whole sentence.
+    /// The certificate is not valid for the host; holds the whole message.
     HostName(String),
     IncompatibleUsage,
     NotAuthorizedToSign,
@@ -40,11 +40,11 @@ pub enum Error {
     /// A parent that may not sign certificates.
     ParentCannotSign,
     BadSignature,
-    /// The same of an RSA key.
+    /// A bad signature by an RSA key.
     BadRsaSignature,
-    /// A signature of one kind by a key of another; both as Go names them.
+    /// The signature algorithm does not match the key type; holds Go's names for both.
     OtherKind(&'static str, &'static str),
-    /// A chain of too many candidates.
+    /// The limit on signature checks was reached.
     TooManySignatures,
 }
 
@@ -96,7 +96,7 @@ impl fmt::Display for Error {
 }
 
 impl Error {
-    /// The texts without anything to fill in.
+    /// The messages that have no parameters.
     fn text(&self) -> &'static str {
         match self {
             Error::NoCertificateData => "tls: failed to find any PEM data in certificate input",

@@ -25,7 +25,7 @@ pub const KEY_ENCIPHERMENT: u16 = 1 << 13;
 pub const CERT_SIGN: u16 = 1 << 10;
 pub const CRL_SIGN: u16 = 1 << 9;
 
-/// An extension as it travels.
+/// An extension in encoded form.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Extension {
     pub oid: Vec<u8>,
@@ -33,7 +33,7 @@ pub struct Extension {
     pub value: Vec<u8>,
 }
 
-/// What an extension says.
+/// The parsed contents of an extension.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Content {
     BasicConstraints {
@@ -129,7 +129,7 @@ impl Extension {
         der::write_all(der::SEQUENCE, &[der::write(der::OID, &self.oid), critical, value])
     }
 
-    /// What it says; None if it does not hold together.
+    /// The parsed contents; `None` if they are malformed.
     pub fn content(&self) -> Option<Content> {
         self.read().ok()
     }
@@ -228,7 +228,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_written_is_read_again() {
+    fn extensions_round_trip() {
         for content in [
             Content::BasicConstraints { is_ca: true, path_len_max: Some(0) },
             Content::BasicConstraints { is_ca: false, path_len_max: None },

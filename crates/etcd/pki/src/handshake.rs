@@ -1,10 +1,9 @@
-//! What the two ends of a TLS connection prove to each other: the part of TLS 1.2, which etcd pins,
-//! that decides who is at the other end.
+//! The authentication part of the TLS 1.2 handshake, the version that etcd pins.
 //!
-//! The client greets with 32 bytes of its own; the server answers with 32 of its own, its chain and a
-//! signature over both; the client checks them, and answers with its chain, if it is asked for one,
-//! and a signature over all that was said. So both prove that they have their key, and neither proof
-//! can be used again. There are no ciphers and no session keys: the lab does not encrypt what follows.
+//! The client sends 32 random bytes. The server answers with 32 more, its chain and a signature
+//! over both. The client verifies them and, if asked for a certificate, sends its chain and a
+//! signature over the transcript. Each side thus proves that it holds its key, and neither proof
+//! can be replayed. There are no ciphers or session keys: the lab does not encrypt the connection.
 
 use prost::Message as _;
 use proto::tls::{ClientFinished, ClientHello, ServerHello};
@@ -15,30 +14,30 @@ use crate::{Certificate, Digest, Error, ExtKeyUsage, KeyPair, VerifyOptions, ver
 /// Bytes of each end's random part.
 pub const RANDOM_BYTES: usize = 32;
 
-/// What etcd's `ClientConfig` comes down to.
+/// The result of etcd's `ClientConfig`.
 #[derive(Clone, Debug, Default)]
 pub struct ClientConfig {
     /// Presented to servers that ask for it.
     pub key_pair: Option<KeyPair>,
     pub roots: Vec<Certificate>,
-    /// Takes any server for what it says it is.
+    /// Skips verification of the server's chain and host name.
     pub insecure_skip_verify: bool,
 }
 
-/// What etcd's `ServerConfig` comes down to.
+/// The result of etcd's `ServerConfig`.
 #[derive(Clone, Debug)]
 pub struct ServerConfig {
     pub key_pair: KeyPair,
-    /// Asks for a certificate that one of these vouches for; `None` asks for none.
+    /// Requires a client certificate signed by one of these CAs; `None` requests none.
     pub client_roots: Option<Vec<Certificate>>,
 }
 
-/// What was said so far, as both ends have it.
+/// A hash of the handshake so far, computed by both sides.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Transcript([u8; 32]);
 
 impl Transcript {
-    /// After the greetings and the server's chain.
+    /// The transcript of both hellos, including the server's chain.
     pub fn new(client_random: &[u8], server_random: &[u8], server_chain: &[Vec<u8>]) -> Transcript {
         let mut hash = Sha256::new();
         part(&mut hash, b"etcd-lab handshake");
@@ -48,8 +47,8 @@ impl Transcript {
         Transcript(hash.finalize().into())
     }
 
-    /// What an end signs: the transcript and whose signature it is, so that one can never pass for
-    /// the other's.
+    /// The data that one side signs. It includes the role, so that a client's signature cannot pass
+    /// for a server's or vice versa.
     fn signed_by(&self, who: &[u8], chain: &[Certificate]) -> Vec<u8> {
         let mut hash = Sha256::new();
         part(&mut hash, who);
@@ -59,7 +58,7 @@ impl Transcript {
     }
 }
 
-/// Parts are told apart by their lengths.
+/// Length-prefixes each part, so that the encoding is unambiguous.
 fn part(hash: &mut Sha256, bytes: &[u8]) {
     hash.update((bytes.len() as u64).to_le_bytes());
     hash.update(bytes);
@@ -69,7 +68,7 @@ const SERVER: &[u8] = b"server";
 const CLIENT: &[u8] = b"client";
 
 impl KeyPair {
-    /// The chain as it travels.
+    /// The chain in DER.
     pub fn chain_der(&self) -> Vec<Vec<u8>> {
         self.chain.iter().map(|certificate| certificate.der.clone()).collect()
     }
@@ -81,9 +80,8 @@ impl ServerConfig {
         self.key_pair.key.sign(Digest::Sha256, &transcript.signed_by(SERVER, &self.key_pair.chain))
     }
 
-    /// Checks what a client presents, at `now_s` in Unix time: the certificate of whoever it is, or
-    /// `None` if it was not asked. The error is for the server's log; the client hears of a bad
-    /// certificate only.
+    /// Verifies a client at Unix time `now_s`. Returns its certificate, or `None` if none was
+    /// requested. The error is for the server's log; the client gets only the alert.
     pub fn check_client(
         &self,
         transcript: &Transcript,
@@ -103,11 +101,11 @@ impl ServerConfig {
 }
 
 impl Transcript {
-    /// A client's chain, if it has the key of the first certificate, whoever vouches for it: what a server knows that
-    /// only asks for a certificate (`tls.RequestClientCert`). Empty for a client without one.
+    /// Returns a client's chain if it holds the leaf's key, without verifying the issuer
+    /// (`tls.RequestClientCert`). Empty for a client without a certificate.
     ///
     /// # Errors
-    /// A chain that is none, or another's.
+    /// The chain is malformed, or the client does not hold its key.
     pub fn read_client(
         &self,
         chain: &[Vec<u8>],
@@ -125,7 +123,7 @@ impl Transcript {
     }
 }
 
-/// Why a server turns a client away.
+/// Why a server rejects a client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ClientFault {
     NoCertificate,
@@ -135,7 +133,7 @@ pub enum ClientFault {
 }
 
 impl ClientFault {
-    /// The alert that the client gets, behind `remote error: `.
+    /// The alert that the client reports after `remote error: `.
     pub fn alert(&self) -> &'static str {
         match self {
             ClientFault::NoCertificate | ClientFault::Refused(_) => "tls: bad certificate",
@@ -144,14 +142,14 @@ impl ClientFault {
     }
 }
 
-/// The client's first word.
+/// The client's hello.
 #[derive(Clone, Debug)]
 pub struct Greeting {
     random: Vec<u8>,
 }
 
 impl Greeting {
-    /// With [`RANDOM_BYTES`] of chance.
+    /// `random` must have [`RANDOM_BYTES`] random bytes.
     pub fn new(random: Vec<u8>) -> Greeting {
         Greeting { random }
     }
@@ -161,7 +159,7 @@ impl Greeting {
         ClientHello { random: self.random.clone() }.encode_to_vec()
     }
 
-    /// What the server's answer says; None if it makes no sense.
+    /// Parses the server's hello; `None` if it is malformed.
     pub fn answered(&self, answer: &[u8]) -> Option<Server> {
         let hello = ServerHello::decode(answer).ok()?;
         let transcript = Transcript::new(&self.random, &hello.random, &hello.certificates);
@@ -175,12 +173,12 @@ impl Greeting {
     }
 }
 
-/// The server as a client has it after the greetings.
+/// The client's view of the server after the hellos.
 #[derive(Clone, Debug)]
 pub struct Server {
-    /// The server's number of the connection.
+    /// The server's ID for the connection.
     pub session: u64,
-    /// In DER, its own certificate first.
+    /// In DER, leaf first.
     pub chain: Vec<Vec<u8>>,
     pub wants_certificate: bool,
     signature: Vec<u8>,
@@ -188,13 +186,14 @@ pub struct Server {
 }
 
 impl Server {
-    /// Whether it is whom the client called by the name or address `host`, at `now_s` in Unix time.
+    /// Verifies the server for the name or address `host`, at Unix time `now_s`.
     pub fn check(&self, client: &ClientConfig, host: &str, now_s: i64) -> Result<(), Error> {
         let shown = Presented { chain: &self.chain, signature: &self.signature };
         client.check_server(&self.transcript, shown, host, now_s)
     }
 
-    /// The request of [`FINISHED`](proto::tls::FINISHED): who the client is, if it was asked.
+    /// The request of [`FINISHED`](proto::tls::FINISHED), with the client's chain if it was
+    /// requested.
     pub fn finish(&self, client: &ClientConfig) -> Vec<u8> {
         let (certificates, signature) = match self.wants_certificate {
             true => client.answer(&self.transcript),
@@ -204,7 +203,7 @@ impl Server {
     }
 }
 
-/// What a server says of itself.
+/// The chain and signature that a server presents.
 #[derive(Clone, Copy, Debug)]
 pub struct Presented<'a> {
     pub chain: &'a [Vec<u8>],
@@ -226,7 +225,7 @@ impl ClientConfig {
             let (roots, usage) = (&self.roots[..], ExtKeyUsage::ServerAuth);
             verify(&chain, &VerifyOptions { roots, host: Some(host), now_s, usage })?;
         }
-        // Whoever it says it is, it must have that key.
+        // Even when verification is skipped, the server must hold the certificate's key.
         leaf.public_key.verify_own(&transcript.signed_by(SERVER, &chain), server.signature)
     }
 
@@ -243,7 +242,7 @@ impl ClientConfig {
     }
 }
 
-/// Certificates in a chain at most; real ones have two or three.
+/// The maximum chain length; real chains have two or three certificates.
 const CHAIN_MAX: usize = 16;
 
 fn parse_chain(chain: &[Vec<u8>]) -> Result<Vec<Certificate>, Error> {

@@ -12,7 +12,7 @@ use crate::extension::{
 use crate::time::write_time;
 use crate::{PrivateKey, PublicKey};
 
-/// What a certificate may be used for.
+/// The purpose of a certificate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Usage {
     /// Signs others.
@@ -23,7 +23,7 @@ pub enum Usage {
     Both,
 }
 
-/// Whom a certificate is for.
+/// The subject and validity of a certificate.
 #[derive(Clone, Debug)]
 pub struct Subject<'a> {
     /// Empty for none.
@@ -38,15 +38,15 @@ pub struct Subject<'a> {
     pub not_after_s: i64,
 }
 
-/// Who signs.
+/// The signer of a certificate.
 #[derive(Clone, Copy, Debug)]
 pub enum Issuer<'a> {
-    /// The owner of the key itself.
+    /// Self-signed.
     Own(&'a PrivateKey),
     Authority(&'a Certificate, &'a PrivateKey),
 }
 
-/// All that a certificate says.
+/// The contents of a certificate to be signed.
 #[derive(Clone, Copy, Debug)]
 pub struct Template<'a> {
     /// In DER.
@@ -60,7 +60,7 @@ pub struct Template<'a> {
 }
 
 impl Template<'_> {
-    /// What stands behind the serial number.
+    /// The encoded fields that follow the serial number.
     fn rest(&self, key: &PrivateKey, digest: Digest) -> Vec<u8> {
         let validity = [write_time(self.not_before_s), write_time(self.not_after_s)];
         let extensions = match self.extensions {
@@ -78,7 +78,7 @@ impl Template<'_> {
         .concat()
     }
 
-    /// The certificate, signed, in DER. Without extensions it is one of the first version.
+    /// Signs the certificate and returns its DER. Without extensions it is X.509 v1.
     pub fn sign(&self, serial: &[u8], key: &PrivateKey, digest: Digest) -> Vec<u8> {
         let version = match self.extensions {
             [] => Vec::new(),
@@ -91,7 +91,7 @@ impl Template<'_> {
     }
 }
 
-/// A certificate of the subject's key, in DER. Its serial number is made of what it says.
+/// Issues a certificate for `key`, in DER. The serial number is a hash of its contents.
 pub fn issue(subject: &Subject<'_>, key: &PublicKey, issuer: Issuer<'_>) -> Vec<u8> {
     let name = distinguished_name(subject);
     let (signer, issuer_name, authority_id) = match issuer {
@@ -100,7 +100,7 @@ pub fn issue(subject: &Subject<'_>, key: &PublicKey, issuer: Issuer<'_>) -> Vec<
             (key, &certificate.subject[..], &certificate.subject_key_id[..])
         }
     };
-    // The ids tell apart authorities of one name; they are part of a digest of the key.
+    // Key IDs distinguish CAs with the same name. They are a truncated hash of the key.
     let key_id = &Sha256::digest(key.to_der())[..20];
     let template = Template {
         issuer: issuer_name,

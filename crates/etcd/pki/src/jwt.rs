@@ -1,6 +1,7 @@
-//! Tokens that say who somebody is, signed by whoever gave them out (RFC 7519, 7515): three parts in base64url.
+//! Signed JSON Web Tokens (RFC 7519, 7515).
 //!
-//! `RS256` and `ES256`, as Kubernetes makes them. Left out: encrypted ones, and keys that are shared.
+//! Supports `RS256` and `ES256`, as Kubernetes issues them. Left out: encrypted tokens and
+//! symmetric keys.
 
 use p256::ecdsa::Signature;
 use sha2::{Digest as _, Sha256};
@@ -53,7 +54,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_token_holds_for_its_own_key_alone() {
+    fn a_token_verifies_only_with_its_signing_key() {
         let (own, other) = (PrivateKey::from_seed(b"a"), PrivateKey::from_seed(b"b"));
         let token = sign(&own, "{\"sub\":\"x\"}");
         assert_eq!(verified(&own.public_key(), &token).as_deref(), Some(&b"{\"sub\":\"x\"}"[..]));

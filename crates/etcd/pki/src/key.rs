@@ -69,7 +69,7 @@ impl PublicKey {
         }
     }
 
-    /// The key alone, of which its id is a digest.
+    /// The raw key bits, from which the key ID is hashed.
     pub fn bits(&self) -> Vec<u8> {
         match self {
             PublicKey::P256(point) => point.to_vec(),
@@ -87,7 +87,7 @@ impl PublicKey {
         }
     }
 
-    /// Whether this key's owner signed the message so.
+    /// Verifies a signature over `message`.
     pub(crate) fn verify(
         &self,
         algorithm: Algorithm,
@@ -112,7 +112,7 @@ impl PublicKey {
         }
     }
 
-    /// The same for what [`PrivateKey::sign`] makes with SHA-256.
+    /// Verifies a signature that [`PrivateKey::sign`] made with SHA-256.
     pub(crate) fn verify_own(&self, message: &[u8], signature: &[u8]) -> Result<(), Error> {
         let is_rsa = matches!(self, PublicKey::Rsa(_));
         self.verify(Algorithm { is_rsa, digest: Digest::Sha256 }, message, signature)
@@ -136,11 +136,11 @@ impl std::fmt::Debug for PrivateKey {
 }
 
 impl PrivateKey {
-    /// The key on P-256 that this seed stands for. It is as secret as the seed.
+    /// Derives a P-256 key from a seed. It is only as secret as the seed.
     pub fn from_seed(seed: &[u8]) -> PrivateKey {
         let mut scalar = Sha256::digest(seed);
         loop {
-            // All but one of 2^32 values are keys.
+            // Only about one hash in 2^32 is not a valid scalar.
             match SigningKey::from_slice(&scalar) {
                 Ok(key) => return PrivateKey(Secret::P256(key)),
                 Err(_) => scalar = Sha256::digest(scalar),
@@ -148,19 +148,18 @@ impl PrivateKey {
         }
     }
 
-    /// The RSA key of so many bits that this seed stands for, and how many candidates were tried for each
-    /// of its primes.
+    /// Derives an RSA key from a seed. Also returns the number of candidates tried for each prime.
     pub fn rsa_from_seed(bits: usize, seed: &[u8]) -> (PrivateKey, [u32; 2]) {
         let (key, tried) = RsaPrivateKey::generate(bits, seed);
         (PrivateKey(Secret::Rsa(Box::new(key))), tried)
     }
 
-    /// The first block of a file that is a private key. The error is one of key files.
+    /// Parses the first private key block of a PEM file.
     pub fn parse_pem(file: &[u8]) -> Result<PrivateKey, Error> {
         PrivateKey::parse(&crate::key_pair::key_block(file)?)
     }
 
-    /// A key in PKCS #1, SEC1 or PKCS #8, in DER, whatever the PEM label says of it.
+    /// Parses a DER key in PKCS #1, SEC1 or PKCS #8, regardless of its PEM label.
     pub(crate) fn parse(bytes: &[u8]) -> Result<PrivateKey, Error> {
         if let Ok(inner) = pkcs8(bytes) {
             return inner.map_err(Error::NotInLab)?.map_err(|NotDer| Error::BadKey);
@@ -219,7 +218,7 @@ impl PrivateKey {
         }
     }
 
-    /// The number on the curve that makes the key.
+    /// The private scalar of an EC key.
     pub fn scalar(&self) -> Option<Vec<u8>> {
         match &self.0 {
             Secret::P256(key) => Some(key.to_bytes().to_vec()),
@@ -228,7 +227,7 @@ impl PrivateKey {
     }
 }
 
-/// ECPrivateKey; PKCS #8 says the curve outside.
+/// Encodes an ECPrivateKey. PKCS #8 omits the curve here and names it in the wrapper.
 fn write_sec1(key: &SigningKey, with_curve: bool) -> Vec<u8> {
     let point = key.verifying_key().to_sec1_point(false);
     let mut parts = vec![der::write_unsigned(&[1]), der::write(der::OCTET_STRING, &key.to_bytes())];
@@ -249,7 +248,7 @@ fn rsa_algorithm() -> Vec<u8> {
     der::write_all(der::SEQUENCE, &parts)
 }
 
-/// What stands inside of PKCS #8: a key, or what the lab lacks.
+/// The contents of PKCS #8: a parsed key, or the name of the unsupported feature.
 type Inside = Result<Result<PrivateKey, NotDer>, &'static str>;
 
 fn pkcs8(bytes: &[u8]) -> Result<Inside, NotDer> {
@@ -268,7 +267,7 @@ fn pkcs1(bytes: &[u8]) -> Result<PrivateKey, NotDer> {
     Ok(PrivateKey(Secret::Rsa(Box::new(RsaPrivateKey::parse(bytes)?))))
 }
 
-/// ECPrivateKey; its curve may be missing, for PKCS #8 says it outside.
+/// Parses an ECPrivateKey. The curve is optional, since PKCS #8 names it in the wrapper.
 fn sec1(bytes: &[u8]) -> Result<PrivateKey, NotDer> {
     let mut reader = Reader::new(bytes).inside(der::SEQUENCE)?;
     if reader.small_integer()? != 1 {
@@ -302,7 +301,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn keys_and_signatures_are_the_seeds_own() {
+    fn keys_and_signatures_are_determined_by_the_seed() {
         let key = PrivateKey::from_seed(b"a");
         let signature = key.sign(Digest::Sha256, b"message");
         assert_eq!(signature, PrivateKey::from_seed(b"a").sign(Digest::Sha256, b"message"));

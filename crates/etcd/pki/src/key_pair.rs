@@ -5,7 +5,7 @@ use crate::{Certificate, Error, PrivateKey, pem};
 /// A certificate with its key, and the certificates that came with it.
 #[derive(Clone, Debug)]
 pub struct KeyPair {
-    /// The owner's first, then those of its issuers. Never empty.
+    /// The leaf first, then its issuers. Never empty.
     pub chain: Vec<Certificate>,
     pub(crate) key: PrivateKey,
 }
@@ -24,8 +24,8 @@ impl KeyPair {
     }
 }
 
-/// The certificates of a file that is to have some. Only the first must parse; Go looks at the others
-/// when somebody verifies the chain, and a chain breaks at one that does not parse.
+/// Parses a certificate file. Only the first certificate must parse: Go parses the others during
+/// verification, where the chain ends at a malformed one.
 fn certificates(file: &[u8]) -> Result<Vec<Certificate>, Error> {
     let (found, skipped): (Vec<_>, Vec<_>) =
         pem::blocks(file).into_iter().partition(|block| block.label == "CERTIFICATE");
@@ -42,7 +42,7 @@ fn certificates(file: &[u8]) -> Result<Vec<Certificate>, Error> {
     Ok(chain)
 }
 
-/// The first block that says it is a private key.
+/// The first block labelled as a private key.
 pub(crate) fn key_block(file: &[u8]) -> Result<Vec<u8>, Error> {
     let mut skipped = Vec::new();
     for block in pem::blocks(file) {
@@ -58,8 +58,8 @@ pub(crate) fn key_block(file: &[u8]) -> Result<Vec<u8>, Error> {
     })
 }
 
-/// The authorities in a file. A file without any block is an empty pool, which trusts nobody; a block
-/// that is no certificate is an error.
+/// Parses a CA file. A file without PEM blocks is an empty pool, which trusts nothing; a block that
+/// is not a certificate is an error.
 pub fn pool(file: &[u8]) -> Result<Vec<Certificate>, Error> {
     pem::blocks(file).iter().map(|block| Certificate::parse(&block.bytes)).collect()
 }

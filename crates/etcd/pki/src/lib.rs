@@ -1,18 +1,18 @@
-//! Certificates: what etcd's TLS needs of Go's `crypto/x509`, `encoding/pem` and `crypto/tls`.
+//! The parts of Go's `crypto/x509`, `encoding/pem` and `crypto/tls` that etcd's TLS needs.
 //!
-//! PEM and DER in and out; X.509 certificates and requests parsed and issued; private keys in PKCS #1,
-//! SEC1 and PKCS #8; chains, validity, names and usages checked in the order and with the texts of Go's
-//! `Certificate.Verify`; key pairs loaded as `tls.X509KeyPair` loads them. Signatures are real: RSA
-//! (PKCS #1 v1.5), and ECDSA on P-256, deterministic (RFC 6979). Keys that the lab makes come from a seed.
-//! [`handshake`] is what both ends of a connection sign, and what each of them checks; [`sessions`] what a listener
-//! remembers of it.
+//! Reads and writes PEM, DER, X.509 certificates and requests, and private keys in PKCS #1, SEC1
+//! and PKCS #8. Chains are verified in the order and with the messages of Go's
+//! `Certificate.Verify`, and key pairs are loaded like `tls.X509KeyPair`. Signatures are real: RSA
+//! (PKCS #1 v1.5) and deterministic ECDSA on P-256 (RFC 6979). [`handshake`] authenticates both
+//! sides of a connection, and [`sessions`] tracks a listener's connections.
 //!
-//! All times are given in Unix seconds, and nothing is drawn: the same inputs give the same bytes.
+//! Times are Unix seconds. Keys are derived from a seed and no OS randomness is used, so the same
+//! inputs give the same bytes.
 //!
-//! Left out: Ed25519 and other curves (such certificates parse; checking their signature, or loading such
-//! a key, is an error that says so), digests before SHA-256, RSA's other padding, name constraints (a
-//! critical one is an unhandled extension), revocation, encrypted keys, and the encryption of a
-//! connection's bytes, which the lab does not do.
+//! Left out: Ed25519 and other curves (such certificates parse, but verifying their signatures or
+//! loading their keys is an explicit error), digests older than SHA-256, other RSA paddings, name
+//! constraints (a critical one is an unhandled extension), revocation, encrypted keys, and
+//! encryption of the connection.
 
 mod certificate;
 mod der;

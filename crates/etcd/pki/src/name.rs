@@ -1,4 +1,4 @@
-//! Distinguished names: whom a certificate is for, and who signed it.
+//! Distinguished names, as used for a certificate's subject and issuer.
 
 use crate::der::{self, NotDer, Reader};
 
@@ -16,7 +16,7 @@ const fn kind(oid: &'static [u8], short: &'static str, long: &'static str) -> Ki
 
 const OTHER: Kind = kind(&[], "", "");
 
-/// The kinds that people use.
+/// The commonly used attribute types.
 pub const KINDS: [Kind; 10] = [
     kind(&[0x55, 4, 6], "C", "countryName"),
     kind(&[0x55, 4, 8], "ST", "stateOrProvinceName"),
@@ -35,16 +35,16 @@ pub const KINDS: [Kind; 10] = [
 pub struct Attribute {
     pub kind: Kind,
     pub text: String,
-    /// It belongs to the one before it, rather than below it.
+    /// It is in the same relative distinguished name as the previous attribute.
     pub is_joined: bool,
 }
 
-/// Whose way of writing texts.
+/// Which tool's choice of ASN.1 string types to follow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Strings {
-    /// UTF-8, but for countries and mail addresses.
+    /// UTF8String, except for countries and email addresses.
     OpenSsl,
-    /// Printable strings, for as long as they do.
+    /// PrintableString where the text allows it.
     Go,
 }
 

@@ -57,7 +57,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_star_stands_for_one_label() {
+    fn a_wildcard_matches_exactly_one_label() {
         for (pattern, host, expected) in [
             ("localhost", "LocalHost", true),
             ("*.etcd.local", "m1.etcd.local", true),

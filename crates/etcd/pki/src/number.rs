@@ -1,21 +1,20 @@
-//! Whole numbers of any length, as far as RSA needs them: arithmetic modulo an odd number (Montgomery's
-//! multiplication), and the search for primes.
+//! The big-integer arithmetic that RSA needs: Montgomery multiplication and prime search.
 //!
-//! Our own, for the crate `rsa` brings a general library of numbers along, several times the size of all
-//! certificates. Time depends on the numbers: nobody measures it here.
+//! Crate `rsa` is not used because its bignum library is several times the size of this crate. The
+//! operations are not constant-time, which does not matter in a simulation.
 
 use core::cmp::Ordering;
 
-/// Digits of 32 bits, the lowest first.
+/// 32-bit limbs, least significant first.
 pub(crate) type Number = Vec<u32>;
 
-/// From bytes, the highest first.
+/// From big-endian bytes.
 pub(crate) fn from_bytes(bytes: &[u8]) -> Number {
     let digits = bytes.rchunks(4);
     trimmed(digits.map(|part| part.iter().fold(0, |n, b| n << 8 | u32::from(*b))).collect())
 }
 
-/// Bytes, the highest first, without zeros in front.
+/// To big-endian bytes, without leading zeros.
 pub(crate) fn to_bytes(number: &[u32]) -> Vec<u8> {
     let bytes: Vec<u8> = number.iter().rev().flat_map(|digit| digit.to_be_bytes()).collect();
     let zeros = bytes.iter().take_while(|byte| **byte == 0).count();
@@ -29,12 +28,12 @@ fn trimmed(mut number: Number) -> Number {
     number
 }
 
-/// Of two numbers with as many digits.
+/// Compares two numbers of equal length.
 fn compare(a: &[u32], b: &[u32]) -> Ordering {
     a.iter().rev().cmp(b.iter().rev())
 }
 
-/// Takes `b` from `a`, which has as many digits; what is borrowed from further up is lost.
+/// `a -= b` for numbers of equal length. The final borrow is discarded.
 fn subtract(a: &mut [u32], b: &[u32]) {
     let mut borrow = 0;
     for (digit, other) in a.iter_mut().zip(b) {
@@ -58,7 +57,7 @@ pub(crate) fn product_and(a: &[u32], b: &[u32], c: &[u32]) -> Number {
     trimmed(out)
 }
 
-/// `out += a * b`; `out` has a digit for each of both.
+/// `out += a * b`. `out` must be at least as long as `a` and `b` together.
 fn add_product(out: &mut [u32], a: &[u32], b: &[u32]) {
     for (at, x) in a.iter().enumerate() {
         let mut carry = 0u64;
@@ -69,7 +68,7 @@ fn add_product(out: &mut [u32], a: &[u32], b: &[u32]) {
     }
 }
 
-/// One less. It is no zero.
+/// `number - 1`. `number` must not be zero.
 pub(crate) fn decremented(number: &[u32]) -> Number {
     let mut out = number.to_vec();
     let mut one = vec![0; out.len()];
@@ -105,11 +104,11 @@ pub(crate) fn inverse_of_small(by: u32, number: &[u32]) -> Number {
     trimmed(out)
 }
 
-/// An odd number that others are taken modulo. Inside, a number `x` stands as `x * R`, where `R` is 2 to
-/// the number of its bits, rounded up to whole digits.
+/// An odd modulus. Internally `x` is held in Montgomery form, `x * R`, where `R` is 2 to the power
+/// of the modulus's bit length, rounded up to whole limbs.
 pub(crate) struct Modulus {
     digits: Number,
-    /// What makes the lowest digit vanish.
+    /// The negated inverse of the lowest limb modulo 2^32, used to cancel that limb.
     inverse: u32,
     /// `R * R`.
     square: Number,
@@ -123,7 +122,7 @@ impl Modulus {
         if lowest & 1 == 0 || digits == [1] {
             return None;
         }
-        // Each step doubles the bits that are right, five of them at first.
+        // Newton's iteration: each step doubles the number of correct bits, starting from five.
         let mut inverse = lowest.wrapping_mul(3) ^ 2;
         for _ in 0..3 {
             inverse = inverse.wrapping_mul(2u32.wrapping_sub(lowest.wrapping_mul(inverse)));
@@ -226,7 +225,7 @@ impl Modulus {
         power
     }
 
-    /// The same of 2, for which a multiplication is a step to the left.
+    /// Raises 2 to a power, using a shift for each multiplication by the base.
     fn raise_two(&self, exponent: &[u32]) -> Number {
         let mut power = self.enter(&[1]);
         for digit in exponent.iter().rev() {
@@ -253,7 +252,7 @@ impl Modulus {
         trimmed(self.multiply(&sum, &self.leave(&self.enter(factor))))
     }
 
-    /// Miller and Rabin's test. A random number that passes is a prime but for a chance that nobody meets.
+    /// The Miller-Rabin test. A random number that passes is composite with negligible probability.
     fn is_prime(&self) -> bool {
         let less = decremented(&self.digits);
         let twos = less.iter().take_while(|digit| **digit == 0).count() as u32 * 32
@@ -262,7 +261,7 @@ impl Modulus {
         let one = self.enter(&[1]);
         let mut minus_one = self.digits.clone();
         subtract(&mut minus_one, &one);
-        // Nearly all others fail at the first.
+        // Nearly all composites fail for the first base.
         [2, 3, 5, 7, 11].into_iter().all(|base| {
             let mut power = match base {
                 2 => self.raise_two(&odd),
@@ -288,7 +287,7 @@ fn shifted_right(number: &[u32], bits: u32) -> Number {
     trimmed(joined.map(|digits| pair(digits) as u32).collect())
 }
 
-/// To look further costs more than it saves.
+/// Sieving with larger primes costs more than it saves.
 const SMALL_PRIME_MAX: u32 = 32_768;
 
 /// Small primes that sort out most candidates at once.
@@ -298,14 +297,14 @@ fn small_primes() -> Vec<u32> {
     (3..SMALL_PRIME_MAX).step_by(2).filter(is_prime).collect()
 }
 
-/// The first prime from a random number on whose lowest and two highest bits are set, and how many
-/// candidates were looked at closely. One less than it is no multiple of `exponent`.
+/// The first prime `p` from `from` on such that `exponent` does not divide `p - 1`, and the number
+/// of candidates that passed the sieve. `from` is random, with its lowest and two highest bits set.
 pub(crate) fn next_prime(from: &[u32], exponent: u32) -> (Number, u32) {
     let (mut number, primes, mut tried) = (from.to_vec(), small_primes(), 0);
     loop {
         let rests: Vec<u32> = primes.iter().map(|prime| remainder(&number, *prime)).collect();
         let rest = remainder(&number, exponent);
-        // Far fewer than would carry the lowest digit over, unless it is all ones already.
+        // Limit the window so that the lowest limb cannot overflow.
         let room = (u32::MAX - number[0]).min(1 << 16);
         for step in (0..=room).step_by(2) {
             let divides = |(prime, rest): (&u32, &u32)| (rest + step).is_multiple_of(*prime);
@@ -344,7 +343,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn small_numbers_multiply_and_rise_as_ever(
+        fn modular_arithmetic_matches_native_integers(
             modulus in 3u64.., base in any::<u128>(), exponent in any::<u32>(), other in any::<u64>(),
         ) {
             let modulus = modulus | 1;
@@ -373,7 +372,7 @@ mod tests {
         }
 
         #[test]
-        fn bytes_come_back_as_they_went(bytes in prop::collection::vec(any::<u8>(), 0..40)) {
+        fn bytes_round_trip(bytes in prop::collection::vec(any::<u8>(), 0..40)) {
             let zeros = bytes.iter().take_while(|byte| **byte == 0).count();
             prop_assert_eq!(to_bytes(&from_bytes(&bytes)), &bytes[zeros..]);
         }

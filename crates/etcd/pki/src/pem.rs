@@ -1,6 +1,6 @@
 //! PEM (RFC 7468, with the headers of RFC 1421) as Go's `encoding/pem` reads and writes it.
 //!
-//! Whatever stands between blocks is skipped, and so is a block that does not hold together.
+//! Malformed blocks and text between blocks are skipped.
 
 use proto::base64::{decode_padded, encode_padded};
 
@@ -55,7 +55,7 @@ fn boundary<'l>(line: &'l [u8], start: &str) -> Option<&'l str> {
     std::str::from_utf8(rest).ok()
 }
 
-/// A block as a file has it: lines of 64 characters.
+/// Encodes a block, in lines of 64 characters.
 pub fn encode(label: &str, bytes: &[u8]) -> String {
     let mut text = format!("-----BEGIN {label}-----\n");
     for line in bytes.chunks(48) {
@@ -86,7 +86,7 @@ mod tests {
     }
 
     #[test]
-    fn what_does_not_hold_together_is_skipped() {
+    fn malformed_blocks_are_skipped() {
         for (text, kept) in [
             ("garbage\n", vec![]),
             ("-----BEGIN A-----\nAAEC\n", vec![]),
@@ -102,7 +102,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn blocks_come_back_as_they_went(bytes in prop::collection::vec(any::<u8>(), 0..200)) {
+        fn blocks_round_trip(bytes in prop::collection::vec(any::<u8>(), 0..200)) {
             let text = format!("x\n{}y\n", encode("EC PRIVATE KEY", &bytes));
             let block = Block { label: "EC PRIVATE KEY".into(), bytes };
             prop_assert_eq!(blocks(text.as_bytes()), vec![block]);

@@ -1,4 +1,4 @@
-//! Requests for certificates (PKCS #10): a key, whom it is for, and what it wants to be good for.
+//! Certificate signing requests (PKCS #10): a public key, a subject and the requested extensions.
 
 use crate::der::{self, NotDer, Reader};
 use crate::digest::{Algorithm, Digest};
@@ -8,7 +8,7 @@ use crate::{Error, PrivateKey, PublicKey};
 
 const EXTENSION_REQUEST: &[u8] = &[0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 1, 9, 14];
 
-/// A request, parsed. Whether its owner signed it is not checked yet.
+/// A parsed request whose signature has not been verified.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Request {
     pub der: Vec<u8>,
@@ -32,7 +32,7 @@ impl Request {
         Name::parse(&self.subject).unwrap_or_default()
     }
 
-    /// The owner of the key signed it.
+    /// Verifies the request's self-signature.
     pub fn check_signature(&self) -> Result<(), Error> {
         let algorithm = self.algorithm.ok_or(Error::NotInLab("signatures of this kind"))?;
         self.public_key.verify(algorithm, &self.signed, &self.signature)
@@ -67,7 +67,7 @@ fn parse(bytes: &[u8]) -> Result<Request, NotDer> {
     Ok(Request { der, signed, subject, public_key, extensions, algorithm, signature })
 }
 
-/// Asks for a certificate; the subject is in DER.
+/// Creates a signed request. `subject` is in DER.
 pub fn request(
     subject: &[u8],
     key: &PrivateKey,

@@ -1,4 +1,4 @@
-//! RSA with the padding of PKCS #1 v1.5, which is what certificates are signed with.
+//! RSA signatures with PKCS #1 v1.5 padding, as used in certificates.
 //!
 //! Left out: more than two primes, other paddings, and encryption.
 
@@ -10,7 +10,7 @@ use crate::number::{
     self, Modulus, Number, decremented, from_bytes, inverse_of_small, next_prime, product, to_bytes,
 };
 
-/// Go takes no larger ones.
+/// Go rejects larger keys.
 const BITS_MAX: usize = 8_192;
 const EXPONENT: u32 = 65_537;
 
@@ -22,7 +22,7 @@ pub struct RsaPublicKey {
 }
 
 impl RsaPublicKey {
-    /// RSAPublicKey. A key that is too large to be used here is none.
+    /// Parses an RSAPublicKey. Keys of unsupported size are rejected.
     pub(crate) fn parse(bytes: &[u8]) -> Result<RsaPublicKey, NotDer> {
         let mut reader = Reader::new(bytes);
         let mut key = reader.inside(der::SEQUENCE)?;
@@ -52,7 +52,7 @@ impl RsaPublicKey {
     }
 }
 
-/// What is signed in place of a message; None if the key is too short for it.
+/// The padded digest that is signed; `None` if the key is too short for it.
 fn padded(digest: Digest, message: &[u8], length: usize) -> Option<Vec<u8>> {
     let algorithm = [der::write(der::OID, digest.oid()), der::write(der::NULL, &[])];
     let info = [
@@ -77,7 +77,7 @@ pub(crate) struct RsaPrivateKey {
 }
 
 impl RsaPrivateKey {
-    /// The key of so many bits that a seed stands for, and how many candidates were tried for each prime.
+    /// Derives a key from a seed. Also returns the number of candidates tried for each prime.
     pub(crate) fn generate(bits: usize, seed: &[u8]) -> (RsaPrivateKey, [u32; 2]) {
         let mut drawn = 0u32;
         let mut prime = |bits: usize| {
@@ -103,7 +103,7 @@ impl RsaPrivateKey {
         while p == q {
             (q, second) = prime(bits / 2);
         }
-        // The larger one comes first, as everywhere.
+        // By convention the larger prime comes first.
         let primes = if p.iter().rev().ge(q.iter().rev()) { [p, q] } else { [q, p] };
         let less = primes.each_ref().map(|prime| decremented(prime));
         let exponents = less.each_ref().map(|less| inverse_of_small(EXPONENT, less));
@@ -124,7 +124,7 @@ impl RsaPrivateKey {
         let mut outer = Reader::new(bytes);
         let mut reader = outer.inside(der::SEQUENCE)?;
         outer.end()?;
-        // Another version has more primes.
+        // Other versions are multi-prime keys.
         if reader.small_integer()? != 0 {
             return Err(NotDer);
         }
@@ -145,7 +145,7 @@ impl RsaPrivateKey {
         if is_whole { Ok(key) } else { Err(NotDer) }
     }
 
-    /// All but the public ones, in the order of the format.
+    /// The private components, in PKCS #1 order.
     pub(crate) fn secret_numbers(&self) -> impl Iterator<Item = Vec<u8>> {
         let numbers = [&self.exponent].into_iter().chain(&self.primes).chain(&self.exponents);
         numbers.chain([&self.coefficient]).map(|number| to_bytes(number))
@@ -165,7 +165,7 @@ impl RsaPrivateKey {
         let length = self.public.modulus.len();
         let Some(padded) = padded(digest, message, length) else { return Vec::new() };
         let message = number::from_bytes(&padded);
-        // Modulo each prime, and then put together: four times as fast.
+        // The Chinese remainder theorem makes this four times as fast.
         let fields = self.primes.each_ref().map(|prime| Modulus::new(prime));
         let [Some(first), Some(second)] = fields else { return Vec::new() };
         let parts =
@@ -182,7 +182,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_seeds_key_signs_what_its_public_half_accepts() {
+    fn a_generated_key_makes_signatures_that_verify() {
         for bits in [1_024, 1_023] {
             let (key, tried) = RsaPrivateKey::generate(bits, b"a");
             assert_eq!(key.public.modulus.len(), 128);
@@ -199,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn primes_that_do_not_make_the_modulus_are_no_key() {
+    fn primes_that_do_not_match_the_modulus_are_rejected() {
         let (mut key, _) = RsaPrivateKey::generate(1_024, b"b");
         key.primes.swap(0, 1);
         assert!(RsaPrivateKey::parse(&key.to_der()).is_ok());

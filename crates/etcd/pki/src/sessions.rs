@@ -1,7 +1,7 @@
-//! A listener's TLS connections: greetings that were answered, and who stands behind each session.
+//! A listener's TLS sessions: pending handshakes and the client identity of each open session.
 //!
-//! It proves who the server is and keeps the rest. Who may come in is the listener's own business: etcd closes the
-//! connection of a stranger, and an API server answers him.
+//! This authenticates the server only. Admitting clients is up to the listener: etcd closes the
+//! connection of an untrusted client, whereas an API server responds to it.
 
 use std::collections::BTreeMap;
 
@@ -21,22 +21,22 @@ pub struct Sessions<Who> {
     next: u64,
 }
 
-/// How far a connection has come.
+/// The handshake state of a connection.
 #[derive(Debug)]
 enum Session<Who> {
-    /// The server has said who it is.
+    /// The server has sent its hello.
     Greeted(Transcript),
     Open(Who),
 }
 
 impl<Who> Sessions<Who> {
-    /// The first session gets the number `first`. A listener that is started anew must not give a number again.
+    /// Session IDs start at `first`. A restarted listener must not reuse earlier IDs.
     pub fn new(config: ServerConfig, first: u64) -> Sessions<Who> {
         Sessions { config, all: BTreeMap::new(), next: first }
     }
 
-    /// Answers [`HELLO`](proto::tls::HELLO), with [`RANDOM_BYTES`] of chance for the session of that number; None if
-    /// it makes no sense.
+    /// Answers [`HELLO`](proto::tls::HELLO); `None` if it is malformed. `random` supplies
+    /// [`RANDOM_BYTES`] random bytes for the given session.
     pub fn hello(&mut self, hello: &[u8], random: impl FnOnce(u64) -> Vec<u8>) -> Option<Vec<u8>> {
         let hello = ClientHello::decode(hello).ok().filter(|it| it.random.len() == RANDOM_BYTES)?;
         let session = self.next;
@@ -51,7 +51,8 @@ impl<Who> Sessions<Who> {
         Some(hello.encode_to_vec())
     }
 
-    /// What was said on a connection that waits for its client. Whoever fails after this must begin anew.
+    /// Takes the transcript of a pending handshake. A client that fails after this must start
+    /// again.
     pub fn greeted(&mut self, session: u64) -> Option<Transcript> {
         match self.all.remove(&session) {
             Some(Session::Greeted(transcript)) => Some(transcript),
@@ -59,7 +60,7 @@ impl<Who> Sessions<Who> {
         }
     }
 
-    /// The client has said who it is.
+    /// Completes a handshake and records the client's identity.
     pub fn open(&mut self, session: u64, who: Who) {
         self.keep(session, Session::Open(who));
     }

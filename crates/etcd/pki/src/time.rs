@@ -51,7 +51,7 @@ pub(crate) fn read_time(tag: u8, text: &[u8]) -> Result<i64, NotDer> {
         return Err(NotDer);
     }
     let unix_s = days(year, month, day) * DAY_S + hour * 3_600 + minute * 60 + second;
-    // A day that the month does not have is another day.
+    // Reject days that overflow into the next month.
     let (_, _, same_day) = civil(unix_s.div_euclid(DAY_S));
     if day == same_day { Ok(unix_s) } else { Err(NotDer) }
 }
@@ -90,7 +90,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn times_come_back_as_they_went(unix_s in -60_000_000_000i64..250_000_000_000) {
+        fn times_round_trip(unix_s in -60_000_000_000i64..250_000_000_000) {
             let written = write_time(unix_s);
             prop_assert_eq!(read_time(written[0], &written[2..]), Ok(unix_s));
         }

@@ -1,23 +1,23 @@
-//! Chains of certificates up to an authority that is trusted (Go's `Certificate.Verify`).
+//! Verifies certificate chains up to a trusted CA (Go's `Certificate.Verify`).
 //!
-//! The order of the checks is Go's, because the first that fails gives the text: the owner's own
-//! certificate, its names, a chain, usages.
+//! The checks are in Go's order, because the first failure determines the message: the leaf, its
+//! host names, the chain, then key usages.
 
 use crate::extension::CERT_SIGN;
 use crate::time::rfc3339;
 use crate::{Certificate, Error};
 
-/// Signatures to check for one chain at most, so that a heap of certificates with one name ends.
+/// The maximum number of signature checks, which bounds the search among CAs with the same name.
 const SIGNATURES_MAX: u32 = 100;
 
-/// What a certificate is presented for.
+/// The purpose for which a certificate is presented.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ExtKeyUsage {
     ServerAuth,
     ClientAuth,
 }
 
-/// What a chain is judged by.
+/// The parameters of a verification.
 #[derive(Clone, Copy, Debug)]
 pub struct VerifyOptions<'a> {
     pub roots: &'a [Certificate],
@@ -59,12 +59,12 @@ struct Search<'a> {
     options: &'a VerifyOptions<'a>,
     intermediates: &'a [Certificate],
     signatures: u32,
-    /// A chain was found that may be used for what it is presented for.
+    /// A chain was found that allows the required usage.
     usable: bool,
 }
 
 impl<'a> Search<'a> {
-    /// Goes on from the last of a chain; `Ok` if a root was reached.
+    /// Extends the chain from its last certificate; `Ok` if a root was reached.
     fn parents(&mut self, chain: &mut Vec<&'a Certificate>) -> Result<(), Error> {
         let child = chain[chain.len() - 1];
         let (options, intermediates) = (self.options, self.intermediates);
@@ -108,20 +108,20 @@ impl<'a> Search<'a> {
         if reached { Ok(()) } else { Err(error.unwrap_or(Error::UnknownAuthority(hint))) }
     }
 
-    /// A chain up to a root: everybody in it must allow what it is presented for.
+    /// Records a complete chain. Every certificate in it must allow the required usage.
     fn found(&mut self, chain: &[&Certificate]) {
         self.usable |= chain.iter().all(|link| link.is_for(self.options.usage));
     }
 }
 
 impl Certificate {
-    /// What it says of itself lets it sign others.
+    /// Whether its basic constraints and key usage allow it to sign certificates.
     pub fn may_sign(&self) -> bool {
         let is_ca = self.is_ca.unwrap_or(!self.is_v3);
         is_ca && (self.key_usage == 0 || self.key_usage & CERT_SIGN != 0)
     }
 
-    /// What it says of itself lets it be presented for this.
+    /// Whether its extended key usage allows `usage`.
     pub fn is_for(&self, usage: ExtKeyUsage) -> bool {
         let listed = self.ext_key_usage;
         let wanted = match usage {
@@ -131,7 +131,7 @@ impl Certificate {
         !listed.limited || listed.any || wanted
     }
 
-    /// Whether the owner of the other one's key signed it.
+    /// Verifies its signature with `issuer`'s key.
     pub fn check_signature_of(&self, issuer: &Certificate) -> Result<(), Error> {
         let algorithm = self.algorithm.ok_or(Error::NotInLab("signatures of this kind"))?;
         issuer.public_key.verify(algorithm, &self.signed, &self.signature)
@@ -146,7 +146,7 @@ fn check_signature(child: &Certificate, parent: &Certificate) -> Result<(), Erro
     child.check_signature_of(parent)
 }
 
-/// `isValid`: what can be said of a certificate in its place, with what stands below it.
+/// Go's `isValid`: checks a certificate given its position and the certificates below it.
 fn is_valid(
     certificate: &Certificate,
     place: Place,

@@ -1,4 +1,4 @@
-//! Chains as Go's `Certificate.Verify` judges them, each failure with its text.
+//! Chain verification and its error messages, following Go's `Certificate.Verify`.
 
 use pki::{Certificate, Error, ExtKeyUsage, Subject, Usage, VerifyOptions, verify};
 use proptest::prelude::*;
@@ -38,13 +38,13 @@ fn a_chain_ends_at_a_trusted_root() {
     assert_eq!(client(&[&alice], &[&other]), failed(UNKNOWN));
     assert_eq!(client(&[&alice], &[]), failed(UNKNOWN));
     assert_eq!(client(&[], &[&ca]), failed(UNKNOWN));
-    // Who is trusted himself needs nobody else.
+    // A certificate in the root pool needs no issuer.
     assert_eq!(client(&[&alice], &[&alice]), Ok(()));
     assert_eq!(client(&[&ca], &[&ca]), Ok(()));
 }
 
 #[test]
-fn intermediates_are_found_among_what_was_presented() {
+fn intermediates_are_taken_from_the_presented_chain() {
     let root = Owner::root("root", &subject("root-ca", Usage::Authority));
     let middle = root.issue("middle", &subject("middle", Usage::Authority));
     let low = middle.issue("low", &subject("low", Usage::Authority));
@@ -52,7 +52,7 @@ fn intermediates_are_found_among_what_was_presented() {
     assert_eq!(client(&[&leaf, &middle, &low], &[&root]), Ok(()));
     assert_eq!(client(&[&leaf, &low], &[&root]), failed(UNKNOWN));
     assert_eq!(client(&[&leaf, &low], &[&middle]), Ok(()));
-    // Not everybody may sign.
+    // Only a CA may sign certificates.
     let fake = leaf.issue("fake", &subject("fake", Usage::Client));
     let text = "x509: certificate signed by unknown authority (possibly because of \"x509: invalid \
                 signature: parent certificate cannot sign this kind of certificate\" while trying \
@@ -73,7 +73,7 @@ fn an_authority_of_the_same_name_is_a_hint() {
 }
 
 #[test]
-fn validity_is_judged_by_the_second() {
+fn validity_is_checked_to_the_second() {
     let ca = Owner::root("ca", &subject("ca", Usage::Authority));
     let valid = |not_before_s: i64, not_after_s: i64| {
         let subject = Subject { not_before_s, not_after_s, ..subject("alice", Usage::Client) };
@@ -94,7 +94,7 @@ fn validity_is_judged_by_the_second() {
 }
 
 #[test]
-fn a_server_must_have_the_name_it_is_called_by() {
+fn a_server_certificate_must_match_the_host() {
     let ca = Owner::root("ca", &subject("ca", Usage::Authority));
     let server = |common_name: &str, hosts: &[&str], host: &str| {
         let subject = Subject { hosts, ..subject(common_name, Usage::Both) };
@@ -125,7 +125,7 @@ fn a_server_must_have_the_name_it_is_called_by() {
 }
 
 #[test]
-fn a_certificate_is_used_for_what_it_was_made_for() {
+fn extended_key_usage_is_enforced() {
     let ca = Owner::root("ca", &subject("ca", Usage::Authority));
     let text = "x509: certificate specifies an incompatible key usage";
     for (usage, as_server, as_client) in [
@@ -140,7 +140,7 @@ fn a_certificate_is_used_for_what_it_was_made_for() {
 }
 
 #[test]
-fn a_heap_of_authorities_with_one_name_ends() {
+fn many_cas_with_one_name_hit_the_signature_limit() {
     let subjects = subject("ca", Usage::Authority);
     let heap: Vec<Owner> = (0..120).map(|n| Owner::root(&n.to_string(), &subjects)).collect();
     let ca = Owner::root("ca", &subjects);
@@ -152,7 +152,7 @@ fn a_heap_of_authorities_with_one_name_ends() {
 
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(2_000))]
-    /// Nothing in a certificate is beyond what was signed.
+    /// The signature covers every byte of a certificate.
     #[test]
     fn a_certificate_with_another_byte_is_refused(at in any::<prop::sample::Index>(), flip in 1u8..) {
         let ca = Owner::root("ca", &subject("ca", Usage::Authority));

@@ -1,4 +1,4 @@
-//! Certificate and key files as `tls.X509KeyPair` takes them, and what real tools make of ours.
+//! Loading key pairs like `tls.X509KeyPair`, and interoperability with openssl.
 
 use std::process::Command;
 
@@ -47,7 +47,7 @@ fn keys_of_real_tools_load() {
 }
 
 #[test]
-fn files_that_do_not_fit_say_why() {
+fn invalid_key_pair_files_give_gos_errors() {
     let (ca, alice) = alice();
     let (cert, key) = (pem_of(&alice), alice.key.to_pem());
     let odd = pem::encode("ODD", &[1]);
@@ -87,7 +87,7 @@ fn files_that_do_not_fit_say_why() {
 }
 
 #[test]
-fn a_pool_takes_what_parses() {
+fn a_pool_loads_the_certificates_of_a_pem_file() {
     let (ca, alice) = alice();
     let both = format!("{}\n{}", pem_of(&ca), RSA_CERT);
     let names = |file: &str| -> Result<Vec<String>, String> {
@@ -123,7 +123,7 @@ fn present(ca: &Owner, pair: &KeyPair, chain: &[Vec<u8>]) -> Result<String, Clie
 }
 
 #[test]
-fn who_has_only_the_certificate_is_not_its_owner() {
+fn a_client_without_the_private_key_is_rejected() {
     let (ca, alice) = alice();
     let root = ca.issue("root", &subject("root", Usage::Client));
     let other = Owner::root("other", &subject("other-ca", Usage::Authority));
@@ -140,7 +140,7 @@ fn who_has_only_the_certificate_is_not_its_owner() {
 }
 
 #[test]
-fn a_server_without_its_key_is_found_out() {
+fn a_server_without_the_private_key_is_rejected() {
     let (ca, alice) = alice();
     let subject = Subject { hosts: &["localhost"], ..subject("m1", Usage::Server) };
     let server = ca.issue("m1", &subject);
@@ -154,10 +154,10 @@ fn a_server_without_its_key_is_found_out() {
     assert!(config.check_server(&transcript, shown, "localhost", NOW_S).is_err());
 }
 
-/// Real openssl reads what the lab writes, and its own verdict on the chain is ours.
+/// Real openssl parses the lab's certificates and agrees with its verification.
 #[test]
 #[allow(clippy::disallowed_methods)] // openssl reads real files
-fn openssl_opens_and_verifies_what_the_lab_makes() {
+fn openssl_parses_and_verifies_issued_certificates() {
     let dir = std::env::temp_dir().join(format!("etcd-lab-pki-{}", std::process::id()));
     std::fs::create_dir_all(&dir).unwrap();
     let openssl = |args: &[&str]| Command::new("openssl").args(args).current_dir(&dir).output();

@@ -2,13 +2,13 @@
 //!
 //! By hand, because it is small: a general engine would add 12 KB to the lab's module.
 
-/// The letters of a bcrypt hash.
+/// bcrypt's alphabet.
 pub const BCRYPT: &[u8; 64] = b"./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 
-/// The letters of RFC 4648.
+/// The alphabet of RFC 4648.
 pub const STANDARD: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
-/// With `=` up to a multiple of four letters.
+/// Encodes with the standard alphabet and `=` padding.
 pub fn encode_padded(bytes: &[u8]) -> String {
     let mut text = encode(STANDARD, bytes);
     while !text.len().is_multiple_of(4) {
@@ -17,8 +17,7 @@ pub fn encode_padded(bytes: &[u8]) -> String {
     text
 }
 
-/// `None` for a text that is not padded base64. The bits that a last letter has too many do not
-/// count, as in Go.
+/// `None` unless `text` is padded base64. Excess bits in the last character are ignored, as in Go.
 pub fn decode_padded(text: &str) -> Option<Vec<u8>> {
     if !text.len().is_multiple_of(4) {
         return None;
@@ -41,7 +40,7 @@ pub fn encode(alphabet: &[u8; 64], bytes: &[u8]) -> String {
     text
 }
 
-/// `None` for a letter outside of the alphabet, and for a length that no bytes give.
+/// `None` for a character outside the alphabet or an impossible length.
 pub fn decode(alphabet: &[u8; 64], text: &str) -> Option<Vec<u8>> {
     let mut bytes = Vec::with_capacity(text.len() / 4 * 3 + 2);
     for group in text.as_bytes().chunks(4) {
@@ -80,7 +79,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_base64_is_refused() {
+    fn invalid_base64_is_rejected() {
         for text in ["Zg", "Zg=", "Z===", "====", "Zg=a", "Z-8=", "Zm9vé"] {
             assert_eq!(decode_padded(text), None, "{text}");
         }
@@ -88,7 +87,7 @@ mod tests {
 
     proptest::proptest! {
         #[test]
-        fn any_bytes_come_back(bytes: Vec<u8>, text: String) {
+        fn arbitrary_bytes_round_trip(bytes: Vec<u8>, text: String) {
             assert_eq!(decode_padded(&encode_padded(&bytes)), Some(bytes.clone()));
             assert_eq!(decode(BCRYPT, &encode(BCRYPT, &bytes)), Some(bytes));
             let _ = decode_padded(&text);

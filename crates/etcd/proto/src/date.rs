@@ -14,7 +14,7 @@ pub fn civil(days: i64) -> (i64, i64, i64) {
     (era * 400 + year_of_era + i64::from(month <= 2), month, day)
 }
 
-/// Days from 1970 to a date. Days that a month does not have count on into the next.
+/// Days from 1970 to a date. Days beyond the end of a month overflow into the next.
 pub fn days(year: i64, month: i64, day: i64) -> i64 {
     let year = if month <= 2 { year - 1 } else { year };
     let (era, year_of_era) = (year.div_euclid(400), year.rem_euclid(400));
@@ -50,7 +50,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn dates_come_back_as_they_went(day in -1_000_000i64..4_000_000) {
+        fn dates_round_trip(day in -1_000_000i64..4_000_000) {
             let (year, month, date) = civil(day);
             prop_assert_eq!(days(year, month, date), day);
         }

@@ -16,7 +16,7 @@ macro_rules! table {
             }
         )*
 
-        /// Code and text of every error of the table, in the order of etcd-semantics section 16.
+        /// The code and text of every error, grouped by code.
         pub const TABLE: &[(Code, &str)] = &[$((Code::$code, $text)),*];
     };
 }
@@ -103,8 +103,9 @@ pub fn known_text(text: &str) -> Option<Code> {
     TABLE.iter().find(|(_, known)| *known == text).map(|(code, _)| *code)
 }
 
-/// What etcdctl prints after `Error: `: the bare text when the table has it, else the whole status
-/// (`rpc error: code = Unknown desc = ...`). A deadline that ran out prints its bare text too.
+/// The text that etcdctl prints after `Error: `: the bare message for errors in the table,
+/// including an exceeded deadline, otherwise the whole status (`rpc error: code = Unknown desc =
+/// ...`).
 pub fn client_text(status: &Status) -> String {
     match known_text(&status.message) {
         Some(_) => status.message.clone(),
@@ -117,7 +118,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_text_stands_once_and_is_found() {
+    fn every_error_text_maps_back_to_its_code() {
         for (code, text) in TABLE {
             assert_eq!(known_text(text), Some(*code), "{text}");
             let own_prefix = *code == Code::DeadlineExceeded || text.starts_with("etcdserver: ");

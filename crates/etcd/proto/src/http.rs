@@ -1,14 +1,14 @@
-//! HTTP as etcd's members speak it on their client URLs beside gRPC: `/v2/...`, `/version`,
+//! The HTTP that members serve on their client URLs alongside gRPC: `/v2/...`, `/version`,
 //! `/health` and the gateway.
 //!
-//! A request is the message of a call whose method is [`METHOD`], its answer a [`Response`]. An answer
-//! that comes in pieces (`stream=true`) is a stream of that method: one [`Request`] in, then a
-//! [`Response`] with the head, then each piece of the body as it is. Left out: the bytes on the wire,
-//! trailers, and everything that only a proxy would see.
+//! A request is sent as a call to [`METHOD`] and answered with a [`Response`]. A chunked response
+//! (`stream=true`) uses a stream of that method: one [`Request`] in, then a [`Response`] with the
+//! status and headers, then the raw body chunks. Left out: the wire format, trailers, and anything
+//! visible only to a proxy.
 
 use bytes::Bytes;
 
-/// What stands in place of gRPC's path. No service begins like it.
+/// The pseudo method path for HTTP calls. It cannot collide with a gRPC service.
 pub const METHOD: &str = "/http";
 
 /// One request.
@@ -26,7 +26,7 @@ pub struct Request {
     pub body: Bytes,
 }
 
-/// The answer, or the head of one in pieces.
+/// A response, or the head of a chunked one.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct Response {
     /// 100 to 599.

@@ -1,8 +1,8 @@
-//! Messages as JSON, as etcd's gRPC gateway reads and writes them: names as in the `.proto` text, bytes in
-//! base64, whole numbers of 64 bits as texts, and nothing that is zero.
+//! Messages as JSON in the format of etcd's gRPC gateway: `.proto` field names, bytes in base64,
+//! 64-bit integers as strings, and zero values omitted.
 //!
-//! It works over the tables of `gen/fields.rs`, from and to the bytes on the wire. Left out: JSON of
-//! well-known types and of maps, which etcd's services do not have.
+//! Converts to and from protobuf bytes using the tables in `gen/fields.rs`. Left out: well-known
+//! types and maps, which etcd's services do not use.
 
 use bytes::Buf;
 use prost::encoding::{WireType, decode_key, decode_varint, encode_key, encode_varint};
@@ -45,13 +45,13 @@ pub struct BadValue {
     pub field: String,
     pub kind: &'static str,
     pub value: String,
-    /// It should be base64, and is a text that is none.
+    /// The value is a string that is not valid base64.
     pub is_base64: bool,
-    /// The enum that does not have it.
+    /// The enum type, if the value is not one of its variants.
     pub of: Option<&'static str>,
 }
 
-/// The names of what a method takes and gives.
+/// The names of a method's request and response messages.
 pub fn method(path: &str) -> Option<(&'static str, &'static str)> {
     METHODS.iter().find(|(known, ..)| *known == path).map(|(_, input, output)| (*input, *output))
 }
@@ -64,11 +64,11 @@ fn values(of: &str) -> &'static [(&'static str, i32)] {
     ENUMS.iter().find(|(known, _)| *known == of).map_or(&[], |(_, values)| values)
 }
 
-/// A message from JSON. What it has no field for is passed over, as the gateway does; so are names that an
-/// enum does not have, unless `strict`.
+/// Encodes JSON as a protobuf message. Like the gateway, it ignores unknown fields and, unless
+/// `strict`, unknown enum names.
 ///
 /// # Errors
-/// The first value that its field cannot have.
+/// The first value that is invalid for its field.
 pub fn to_bytes(message: &str, json: &Value, strict: bool) -> Result<Vec<u8>, BadValue> {
     let mut out = Vec::new();
     Writer { strict }.message(message, json, &mut out, 0)?;
@@ -193,7 +193,7 @@ impl Writer {
     }
 }
 
-/// A message as JSON; None for bytes that are none.
+/// Decodes a protobuf message to JSON; `None` if it is malformed.
 pub fn from_bytes(message: &str, bytes: &[u8]) -> Option<String> {
     let mut out = String::new();
     read_message(message, bytes, &mut out, 0)?;
@@ -205,7 +205,7 @@ fn read_message(message: &str, mut bytes: &[u8], out: &mut String, depth: u32) -
         return None;
     }
     let fields = fields(message);
-    // What each field shows, in the order of the fields.
+    // The rendered values of each field, in field order.
     let mut shown: Vec<Vec<String>> = vec![Vec::new(); fields.len()];
     while bytes.has_remaining() {
         let (number, wire) = decode_key(&mut bytes).ok()?;
@@ -242,7 +242,7 @@ fn read_message(message: &str, mut bytes: &[u8], out: &mut String, depth: u32) -
     out.push('{');
     let mut is_first = true;
     for (field, shown) in fields.iter().zip(shown) {
-        // Zeros are not said, and wire formats may hold them.
+        // Zero values are omitted, even if the encoding contains them.
         let is_zero = |text: &String| ["\"0\"", "0", "false", "\"\""].contains(&text.as_str());
         let Some(first) = shown.first().filter(|text| field.is_repeated || !is_zero(text)) else {
             continue;
@@ -269,7 +269,7 @@ fn show(field: &Field, value: u64, piece: &[u8], depth: u32) -> Option<String> {
         Kind::Text => Value::from(String::from_utf8_lossy(piece)).to_string(),
         Kind::Bytes => format!("\"{}\"", encode_padded(piece)),
         Kind::Enum(of) => match values(of).iter().find(|(_, number)| *number == value as i32) {
-            // The first one is not said.
+            // Render the default variant as "0", so that it is omitted.
             Some((_, 0)) if !field.is_repeated => "0".into(),
             Some((name, _)) => format!("\"{name}\""),
             None => (value as i32).to_string(),
@@ -290,7 +290,7 @@ mod tests {
     use crate::etcdserverpb::{PutRequest, RangeRequest, TxnRequest};
 
     #[test]
-    fn json_becomes_a_message_and_comes_back() {
+    fn json_round_trips_through_protobuf() {
         let json = r#"{"key":"Zm9v","limit":"5","sort_order":"DESCEND","keysOnly":true,"bogus":1}"#;
         let json: Value = serde_json::from_str(json).expect("JSON");
         let bytes = to_bytes("etcdserverpb.RangeRequest", &json, true).expect("a message");

@@ -1,10 +1,10 @@
-//! etcd's messages: the client API, the entries of raft's log, and what the disk holds.
+//! etcd's protobuf messages: the client API, raft log entries and on-disk records.
 //!
-//! The `.proto` text beside this crate is ours, with etcd's packages, names and field numbers; the
-//! Rust code in `src/gen` is made from it by `cargo run -p codegen` and committed. Fields of the
-//! proto2 packages that etcd always writes, zero or not, are `required` here, so that encoding gives
-//! etcd's bytes. Left out: gRPC itself: what a call carries is [`method`] paths, messages and
-//! [`Status`].
+//! The `.proto` files were written for this project, with etcd's packages, names and field numbers.
+//! `cargo run -p codegen` generates the committed code in `src/gen`. proto2 fields that etcd always
+//! writes, even when zero, are `required` here, so that the encoding is byte-identical.
+//!
+//! Left out: the gRPC transport. A call consists of a [`method`] path, messages and a [`Status`].
 
 pub mod base64;
 pub mod date;
@@ -37,7 +37,7 @@ generated! {
     authpb
 }
 generated! {
-    /// The client API, and `InternalRaftRequest`: what a normal raft entry carries.
+    /// The client API, and `InternalRaftRequest`, the payload of a normal raft entry.
     etcdserverpb
 }
 generated! {
@@ -77,8 +77,8 @@ generated! {
     walpb
 }
 
-/// The revision in the header that every answer of API version 3 begins with; none in what is no such
-/// answer. Nothing behind the header is looked at.
+/// The revision in the header that starts every v3 response; `None` if `reply` has none. Decodes
+/// only the header.
 pub fn revision_of(reply: &[u8]) -> Option<i64> {
     let (&key, rest) = reply.split_first()?;
     let (&length, rest) = rest.split_first()?;

@@ -1,18 +1,18 @@
-//! What a call carries beside its message: gRPC's metadata, and who the connection belongs to.
+//! The gRPC metadata of a call and the identity of its connection.
 
 use serde::{Deserialize, Serialize};
 
 /// Metadata of one call or stream. The default is a client without a login on a plain connection.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Metadata {
-    /// Key `token`: what Authenticate gave out (A3).
+    /// Key `token`: the token returned by Authenticate.
     pub token: Option<String>,
-    /// Key `hasleader`: the call is to fail on a member that knows no leader (W17).
+    /// Key `hasleader`: the call is to fail on a member that knows no leader.
     pub require_leader: bool,
     /// The TLS session that the call travels on; none on a plain connection. See [`tls`](crate::tls).
     pub tls_session: Option<u64>,
-    /// Common name of the client's certificate. Whoever listens says it, never whoever calls.
+    /// The common name of the client's certificate. Set by the server, never by the client.
     pub common_name: Option<String>,
-    /// The call came where a member tells only how it is (`--listen-metrics-urls`). Whoever listens says it.
+    /// The call arrived on a `--listen-metrics-urls` listener. Set by the server.
     pub at_metrics: bool,
 }

@@ -2,9 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
-/// A version profile: defaults, commands, printers, texts and version strings of one release. Raft
-/// and MVCC are the same under all of them, but for what etcd-semantics names (C2, Q5, X2, its
-/// section 18).
+/// A version profile: the defaults, commands, printers, messages and version strings of one
+/// release. Raft and MVCC are shared by all profiles, apart from a few flags such as those in
+/// `mvcc::Rules`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Profile {
     V3_3,
@@ -23,8 +23,8 @@ impl Profile {
     pub const ALL: [Profile; 5] =
         [Profile::V3_3, Profile::V3_4, Profile::V3_5, Profile::V3_6, Profile::V3_7];
 
-    /// The release that it stands for: what Status and `etcdctl version` show. 3.3.27 follows what etcd's
-    /// source says of it; all others were compared with real binaries.
+    /// The version that Status and `etcdctl version` report. 3.3.27 is based on etcd's source; all
+    /// others were compared with real binaries.
     pub fn version(self) -> &'static str {
         match self {
             Profile::V3_3 => "3.3.27",
@@ -46,7 +46,7 @@ impl Profile {
         }
     }
 
-    /// Whether a real binary of this release was at hand to compare with.
+    /// Whether the profile was compared with a real binary.
     pub fn is_compared(self) -> bool {
         self != Profile::V3_3
     }

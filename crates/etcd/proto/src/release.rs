@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::Profile;
 
-/// `3.4.23`. It behaves as the lab's of its line does.
+/// A release such as `3.4.23`. It behaves like the profile of its minor version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Release {
     pub profile: Profile,
@@ -54,7 +54,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_releases_that_were_made_have_a_number() {
+    fn only_published_releases_parse() {
         for profile in Profile::ALL {
             assert_eq!(profile.release().to_string(), profile.version());
         }

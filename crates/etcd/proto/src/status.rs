@@ -1,4 +1,4 @@
-//! The status of a gRPC call: what a client sees when a call fails.
+//! The gRPC status that a client receives when a call fails.
 
 use serde::{Deserialize, Serialize};
 

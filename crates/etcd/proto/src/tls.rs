@@ -1,15 +1,14 @@
-//! The handshake that stands before the calls of a TLS connection, as messages of two calls.
+//! The simulated TLS handshake, modelled as two calls.
 //!
-//! [`HELLO`] carries a [`ClientHello`] and is answered with a [`ServerHello`]; then the client checks
-//! the server. [`FINISHED`] carries its [`ClientFinished`] and is answered with nothing, or with the
-//! status [`alert`]. Calls that follow name the session in
-//! [`Metadata::tls_session`](crate::Metadata); a call that does not fit the listener is answered with
-//! [`closed`]. What is signed and checked is `pki::handshake`. Left out: everything else that TLS says,
-//! ciphers above all.
+//! [`HELLO`] carries a [`ClientHello`] and returns a [`ServerHello`], which the client verifies.
+//! [`FINISHED`] carries a [`ClientFinished`] and returns nothing or an [`alert`]. Later calls name
+//! the session in [`Metadata::tls_session`](crate::Metadata); a call that does not match the
+//! listener fails with [`closed`]. Signing and verification are in `pki::handshake`. Left out: the
+//! rest of TLS, notably encryption.
 
 use crate::{Code, Status};
 
-/// What stands in place of gRPC's path. No service begins like it.
+/// The pseudo method path of the first call. It cannot collide with a gRPC service.
 pub const HELLO: &str = "/tls/Hello";
 /// The second call of a handshake.
 pub const FINISHED: &str = "/tls/Finished";
@@ -19,7 +18,7 @@ pub fn is_handshake(method: &str) -> bool {
     matches!(method, HELLO | FINISHED)
 }
 
-/// The client begins.
+/// The client's first message.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct ClientHello {
     /// 32 bytes.
@@ -27,32 +26,32 @@ pub struct ClientHello {
     pub random: Vec<u8>,
 }
 
-/// Who the server is.
+/// The server's identity.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct ServerHello {
-    /// The server's own number of the connection.
+    /// The server's ID for the connection.
     #[prost(uint64, tag = "1")]
     pub session: u64,
     /// 32 bytes.
     #[prost(bytes = "vec", tag = "2")]
     pub random: Vec<u8>,
-    /// Its chain, its own certificate first, in DER.
+    /// The server's chain in DER, leaf first.
     #[prost(bytes = "vec", repeated, tag = "3")]
     pub certificates: Vec<Vec<u8>>,
     /// Proves that it has the key.
     #[prost(bytes = "vec", tag = "4")]
     pub signature: Vec<u8>,
-    /// It wants to know who the client is.
+    /// The server requests a client certificate.
     #[prost(bool, tag = "5")]
     pub wants_certificate: bool,
 }
 
-/// Who the client is, if the server asked.
+/// The client's identity, if the server requested it.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct ClientFinished {
     #[prost(uint64, tag = "1")]
     pub session: u64,
-    /// As the server's; empty for a client without.
+    /// The client's chain in DER, leaf first; empty if it has none.
     #[prost(bytes = "vec", repeated, tag = "2")]
     pub certificates: Vec<Vec<u8>>,
     #[prost(bytes = "vec", tag = "3")]
@@ -64,7 +63,7 @@ pub fn alert(text: &str) -> Status {
     Status::new(Code::Unauthenticated, text)
 }
 
-/// What a listener does with bytes that it did not expect: it closes the connection.
+/// The status when a listener closes the connection on unexpected bytes.
 pub fn closed() -> Status {
     Status::new(Code::Unavailable, "tls: connection closed by the listener")
 }

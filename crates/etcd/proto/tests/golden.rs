@@ -1,6 +1,6 @@
-//! Field names and numbers against bytes that etcd 3.4.23 made: decoding gives what was asked for,
-//! encoding gives the same bytes again. (The messages of raft's log are tested the same way by crate
-//! `wal`, on a log that etcd wrote.)
+//! Checks field names and numbers against messages recorded from etcd 3.4.23: each must decode to
+//! the expected value and re-encode to the same bytes. Crate `wal` tests raft log messages the same
+//! way.
 
 use prost::Message;
 use proto::authpb::permission::Type;

@@ -1,8 +1,8 @@
-//! The errors of API v2: `v2error` (V11).
+//! The errors of API v2: `v2error`.
 
 use crate::json;
 
-/// What is wrong, by etcd's number.
+/// etcd's numeric error codes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u32)]
 pub enum Code {
@@ -66,7 +66,7 @@ impl Code {
     }
 }
 
-/// A refusal of the store, or of the API before it.
+/// An error from the store or the API layer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Error {
     pub code: Code,
@@ -94,7 +94,7 @@ impl Error {
     }
 }
 
-/// `100: Key not found (/k) [5]` without the code, as etcd's own `Error()` says it.
+/// The message and cause, such as `Key not found (/k)`.
 impl std::fmt::Display for Error {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{} ({})", self.code.message(), self.cause)

@@ -1,8 +1,8 @@
-//! What happened: the events that answers, watchers and the history carry.
+//! Events, as used in responses, watches and the history.
 
 use crate::{json, time};
 
-/// What was done.
+/// The operation that caused an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Action {
     Get,
@@ -41,28 +41,28 @@ impl Action {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NodeExtern {
     pub key: String,
-    /// None for directories, and for what has just been deleted.
+    /// `None` for directories and deleted nodes.
     pub value: Option<String>,
     pub dir: bool,
     /// When it expires, in nanoseconds since 1970; none is never.
     pub expiration_ns: Option<i64>,
-    /// Seconds that were left, rounded up; 0 for what never expires. Each member's own.
+    /// The remaining seconds, rounded up; 0 for permanent nodes. May differ between members.
     pub ttl_s: i64,
-    /// Of a directory that was listed, by name.
+    /// The children of a listed directory, sorted by name.
     pub nodes: Vec<NodeExtern>,
     pub modified_index: u64,
     pub created_index: u64,
 }
 
-/// One change of the tree, or a look at it.
+/// A change to the tree, or a read of it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Event {
     pub action: Action,
     pub node: NodeExtern,
     pub prev_node: Option<NodeExtern>,
-    /// The store's index when the event was made or, for one out of the history, asked for.
+    /// The store's index when the event was created or read from the history.
     pub etcd_index: u64,
-    /// V8: nobody is told of it.
+    /// A TTL refresh, which does not notify watchers.
     pub refresh: bool,
 }
 
@@ -78,12 +78,12 @@ impl Event {
         self.node.modified_index
     }
 
-    /// Whether there was nothing before it: HTTP says 201 then (V10).
+    /// Whether the node is new, in which case HTTP returns 201.
     pub fn is_created(&self) -> bool {
         self.action == Action::Create || (self.action == Action::Set && self.prev_node.is_none())
     }
 
-    /// The object that clients get, without a line feed; keys lose the namespace in front of them.
+    /// The JSON sent to clients, without a newline. The namespace `prefix` is stripped from keys.
     pub fn to_json(&self, prefix: &str) -> String {
         let mut out = String::new();
         self.push_json(&mut out, prefix, true);
@@ -140,7 +140,7 @@ impl NodeExtern {
         if self.created_index != 0 {
             json::push_number(out, "createdIndex", self.created_index);
         }
-        // Every field brought a comma; the first one stands where the brace belongs.
+        // Each field starts with a comma; replace the first with the opening brace.
         if out.len() == from {
             out.push('{');
         } else {

@@ -1,4 +1,4 @@
-//! The last thousand events, for watchers that ask for the past (V9).
+//! The last 1000 events, for watches that start in the past.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -33,11 +33,11 @@ impl EventHistory {
         self.events.iter()
     }
 
-    /// The first event from `index` on that a watcher of `key` hears of. Hidden keys are found here,
-    /// as in etcd; refreshes are not (V8).
+    /// The first event from `index` on that matches a watch on `key`. As in etcd, hidden keys match
+    /// and refreshes do not.
     ///
     /// # Errors
-    /// 401 when the history begins later. Its index is the caller's to fill in.
+    /// 401 when the history starts later. The caller fills in the error's index.
     pub(crate) fn scan(
         &self,
         key: &str,
@@ -67,7 +67,7 @@ fn concerns(event: &Event, key: &str, recursive: bool) -> bool {
         return true;
     }
     let gone = matches!(event.action, Action::Delete | Action::Expire);
-    // A plain prefix: the end of /foo is found by who waits for /foobar (V9's quirk).
+    // etcd matches a plain prefix here, so deleting /foo also matches a watch on /foobar.
     let prev = event.prev_node.as_ref().filter(|prev| gone && prev.dir);
     prev.is_some_and(|prev| key.starts_with(&prev.key))
 }

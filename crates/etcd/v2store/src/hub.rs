@@ -1,16 +1,16 @@
-//! Who waits for what (V9).
+//! The watcher hub, which matches events to watchers.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::{Event, path};
 
-/// Something for the watcher of this id to hear.
+/// An event to deliver to a watcher.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Notice {
     pub watcher: u64,
     pub event: Arc<Event>,
-    /// Nothing more will come: the watcher was there for one event.
+    /// The watcher was not a stream, so this is its only event.
     pub last: bool,
 }
 
@@ -21,8 +21,8 @@ pub struct Watch {
     pub start_index: u64,
     /// The event, when the history had one.
     pub event: Option<Arc<Event>>,
-    /// Its id; none for a watch that the history has answered, which is told nothing more. That
-    /// holds for streams too, as in etcd.
+    /// The watcher's ID. `None` if the watch was answered from the history and gets no further
+    /// events, which in etcd applies to streams too.
     pub watcher: Option<u64>,
 }
 
@@ -65,7 +65,7 @@ impl WatcherHub {
         std::mem::take(&mut self.notices)
     }
 
-    /// Tells who watches the event's key or a directory above it.
+    /// Notifies the watchers of the event's key and of its ancestors.
     pub(crate) fn notify(&mut self, event: &Arc<Event>) {
         if self.watchers.is_empty() {
             return;
@@ -79,8 +79,9 @@ impl WatcherHub {
         }
     }
 
-    /// Tells who watches `path`. `deleted` says that it went with a directory above it, of which
-    /// all hear; a stream at the directory itself therefore hears twice, as from etcd.
+    /// Notifies the watchers of `path`. `deleted` means that `path` was removed by the event, which
+    /// also notifies non-recursive watchers. As in etcd, a stream on the deleted path itself gets
+    /// the event twice.
     pub(crate) fn notify_at(&mut self, event: &Arc<Event>, path: &str, deleted: bool) {
         let Some(watchers) = self.watchers.get_mut(path) else { return };
         let original = event.node.key == path;
@@ -103,8 +104,8 @@ impl WatcherHub {
     }
 }
 
-/// Whether a change of `key` is hidden from who watches `watch_path` above it (V4). A watch deeper
-/// than the key, whose directory is deleted, hides nothing.
+/// Whether a change of `key` is hidden from a watcher of its ancestor `watch_path`. Nothing is
+/// hidden from a watch below a deleted directory.
 pub fn is_hidden(watch_path: &str, key: &str) -> bool {
     let Some(below) = key.get(watch_path.len()..) else { return false };
     path::clean(below).contains("/_")
@@ -115,7 +116,7 @@ mod tests {
     use super::is_hidden;
 
     #[test]
-    fn hidden_is_what_an_underscore_precedes() {
+    fn names_starting_with_an_underscore_are_hidden() {
         for (watch_path, key, hidden) in [
             ("/", "/_foo", true),
             ("/", "/foo/_bar/baz", true),

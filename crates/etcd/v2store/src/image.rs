@@ -13,7 +13,7 @@ use crate::{Action, Event, HISTORY_EVENTS_MAX, NodeExtern, Store, json, time};
 /// Go's zero time, which stands for "never".
 const NEVER: &str = "0001-01-01T00:00:00Z";
 
-/// Why bytes are no store; what etcd would panic about.
+/// A malformed snapshot. etcd panics in this case.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Corrupt(String);
 
@@ -30,7 +30,7 @@ fn corrupt(what: impl Into<String>) -> Corrupt {
 }
 
 impl Store {
-    /// What etcd's `Save` writes. Watchers are not in it.
+    /// Serialises the store like etcd's `Save`, without watchers.
     pub fn save(&self) -> String {
         let mut out = self.save_tree(true);
         out.push_str(&format!(",\"Stats\":{},\"CurrentVersion\":2}}", self.stats.to_json(0)));
@@ -42,10 +42,10 @@ impl Store {
         self.save_tree(false)
     }
 
-    /// The store that [`Store::save`] wrote, ours or etcd's.
+    /// Restores a store written by [`Store::save`] or by etcd.
     ///
     /// # Errors
-    /// When the bytes are no store, or one with a key deeper than [`PARTS_MAX`].
+    /// When the data is malformed or has a key deeper than [`PARTS_MAX`].
     pub fn recover(state: &[u8], namespaces: &[&str]) -> Result<Store, Corrupt> {
         let state: Value = serde_json::from_slice(state).map_err(|e| corrupt(e.to_string()))?;
         let mut store = Store::new(namespaces);
@@ -67,7 +67,7 @@ impl Store {
         Ok(store)
     }
 
-    /// The object without counts and its last brace.
+    /// The JSON object without its stats and closing brace.
     fn save_tree(&self, ttls: bool) -> String {
         let mut out = String::from("{\"Root\":");
         push_node(&mut out, "/", &self.root);
@@ -117,7 +117,7 @@ fn push_node(out: &mut String, path: &str, node: &Node) {
     out.push('}');
 }
 
-/// A node and all below it. Its name is the key that its parent knows it by; `Path` says the same.
+/// Parses a subtree. Names come from the parent's map; the `Path` field is redundant.
 fn node(value: &Value, depth: usize) -> Result<Node, Corrupt> {
     if depth > PARTS_MAX {
         return Err(corrupt("the tree is too deep"));
@@ -184,7 +184,7 @@ fn event(value: &Value) -> Result<Event, Corrupt> {
     })
 }
 
-/// Nodes of the history list no children: no event has some.
+/// Parses an event's node. Events in the history never list children.
 fn node_extern(value: &Value) -> Result<NodeExtern, Corrupt> {
     if !value.is_object() {
         return Err(corrupt("an event without a node"));
@@ -201,7 +201,7 @@ fn node_extern(value: &Value) -> Result<NodeExtern, Corrupt> {
     })
 }
 
-/// A count; what is not there is 0, as in Go.
+/// Parses a number. A missing one is 0, as in Go.
 fn number(value: &Value) -> Result<u64, Corrupt> {
     match value {
         Value::Null => Ok(0),

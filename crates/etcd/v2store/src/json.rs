@@ -20,7 +20,7 @@ pub fn push_str(out: &mut String, text: &str) {
     out.push('"');
 }
 
-/// [`push_str`] into a string of its own.
+/// Like [`push_str`], but returns a new string.
 pub fn string(text: &str) -> String {
     let mut out = String::with_capacity(text.len() + 2);
     push_str(&mut out, text);

@@ -1,21 +1,19 @@
-//! The old tree of keys that API v2 speaks to.
+//! The hierarchical key store behind the v2 API.
 //!
-//! Mirrors etcd 3.4's `etcdserver/api/v2store` and the errors of `v2error`. Rules V1 to V11 of
-//! etcd-semantics.md.
+//! Mirrors etcd 3.4's `etcdserver/api/v2store` and the errors of `v2error`.
 //!
-//! A [`Store`] is a part of the replicated state machine: the log says what is written and, in
-//! `SYNC`, which time it is for keys that expire. Three things belong to one member alone and are in
-//! no comparison of members: its watchers, its counts ([`Stats`]), and the seconds that an event
-//! says a key had left, which depend on when the member applied it.
+//! A [`Store`] is part of the replicated state machine: the log carries the writes and, in `SYNC`
+//! entries, the time used for key expiry. Three things are local to a member and excluded when
+//! members are compared: watchers, [`Stats`], and the remaining TTL in events, which depends on
+//! when the member applied them.
 //!
-//! Times are nanoseconds since 1970, as in the log's requests and in the snapshot file. `now_ns` is
-//! looked at only to say how many seconds are left.
+//! Times are nanoseconds since 1970, as in the log and the snapshot file. `now_ns` is used only to
+//! compute remaining TTLs.
 //!
-//! What is written tells watchers: [`Store::take_notices`] gives who hears of what, in order. A
-//! watcher that reads slowly is its owner's matter; etcd gives up one that lags
-//! [`WATCHER_LAG_EVENTS_MAX`] events behind.
+//! Writes queue watch notifications, which [`Store::take_notices`] returns in order. The caller
+//! handles slow watchers; etcd drops one that lags [`WATCHER_LAG_EVENTS_MAX`] events behind.
 //!
-//! Left out: the metrics, and etcd's random order of unsorted listings, which are sorted here.
+//! Left out: metrics, and etcd's random order of unsorted listings, which are sorted here.
 
 mod error;
 mod event;
@@ -40,14 +38,14 @@ pub use stats::Stats;
 pub use store::{Store, TtlOptionSet};
 pub use time::{format as format_time, parse as parse_time};
 
-/// Events that a member keeps for watchers which ask for the past (V9).
+/// The number of events kept for watches that start in the past.
 pub const HISTORY_EVENTS_MAX: usize = 1000;
 
-/// How far behind etcd lets the reader of a stream fall before it ends the stream (V9).
+/// How far behind etcd lets the reader of a stream fall before it ends the stream.
 pub const WATCHER_LAG_EVENTS_MAX: usize = 100;
 
 /// The namespace of the cluster itself: `/0/members`, `/0/version`.
 pub const CLUSTER_PREFIX: &str = "/0";
 
-/// The namespace of what users write (`StoreKeysPrefix`).
+/// The namespace of user keys (`StoreKeysPrefix`).
 pub const KEYS_PREFIX: &str = "/1";

@@ -65,8 +65,8 @@ impl Node {
         }
     }
 
-    /// V6: what of a comparison fails, as etcd names it; none when it holds. An empty value and an
-    /// index of 0 are not compared.
+    /// The failed conditions in etcd's format, or `None` if the comparison succeeds. An empty value
+    /// and an index of 0 are not compared.
     pub(crate) fn compare(&self, prev_value: &str, prev_index: u64) -> Option<String> {
         let value = self.value();
         let wrong_value = !prev_value.is_empty() && prev_value != value;
@@ -81,14 +81,15 @@ impl Node {
         }
     }
 
-    /// Seconds left, rounded up; below 0 for what a SYNC has yet to take.
+    /// The remaining seconds, rounded up; negative if the node has expired but no SYNC has removed
+    /// it.
     fn ttl_s(&self, now_ns: i64) -> i64 {
         let Some(expire_ns) = self.expire_ns else { return 0 };
         let left_ns = expire_ns.saturating_sub(now_ns);
         left_ns / 1_000_000_000 + i64::from(left_ns % 1_000_000_000 > 0)
     }
 
-    /// What clients see of it; a directory lists its children only when `recursive`.
+    /// The node as clients see it. A directory lists its children only when `recursive`.
     pub(crate) fn repr(&self, key: &str, recursive: bool, now_ns: i64) -> NodeExtern {
         let mut node = NodeExtern {
             key: key.to_owned(),
@@ -106,21 +107,20 @@ impl Node {
         node
     }
 
-    /// The children that are not hidden (V4), by name.
+    /// The children that are not hidden, by name.
     pub(crate) fn list(&self, key: &str, recursive: bool, now_ns: i64) -> Vec<NodeExtern> {
         let children = self.children().into_iter().flatten();
         let shown = children.filter(|(name, _)| !name.starts_with('_'));
         shown.map(|(name, child)| child.repr(&path::join(key, name), recursive, now_ns)).collect()
     }
 
-    /// Writes when the node expires into what clients see.
+    /// Copies the expiry time and remaining TTL into `node`.
     pub(crate) fn stamp(&self, node: &mut NodeExtern, now_ns: i64) {
         node.expiration_ns = self.expire_ns;
         node.ttl_s = self.ttl_s(now_ns);
     }
 
-    /// Paths, creation and end of the node and all below it, children before their directory: the
-    /// order in which a deletion reaches them.
+    /// Visits the node and its descendants in post-order, the order in which they are deleted.
     pub(crate) fn walk_up(&self, key: String, visit: &mut impl FnMut(&str, &Node)) {
         for (name, child) in self.children().into_iter().flatten() {
             child.walk_up(path::join(&key, name), visit);
@@ -128,7 +128,7 @@ impl Node {
         visit(&key, self);
     }
 
-    /// Paths and nodes of all below it, a directory before its children.
+    /// Visits the node's descendants in pre-order.
     pub(crate) fn walk_down(&self, key: &str, visit: &mut impl FnMut(&str, &Node)) {
         for (name, child) in self.children().into_iter().flatten() {
             let key = format!("{key}/{name}");

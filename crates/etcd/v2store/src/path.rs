@@ -1,7 +1,7 @@
 //! Paths of keys, as Go's `path.Clean` makes them.
 
-/// How deep a key may lie, namespace included. etcd has no bound, and no memory is large enough for
-/// what a path of half a million slashes does to it; nor is a stack, when a tree is read back.
+/// The maximum depth of a key, including the namespace. etcd has no limit, but a very deep path
+/// would exhaust memory, or the stack when the tree is restored.
 pub const PARTS_MAX: usize = 60;
 
 /// The absolute path without empty parts, `.` and `..` (`path.Clean(path.Join("/", path))`).

@@ -1,4 +1,4 @@
-//! What the store has done, counted as etcd's `/v2/stats/store` says it.
+//! The operation counters of `/v2/stats/store`.
 
 use serde_json::Value;
 
@@ -10,7 +10,7 @@ pub struct Stats {
     counts: [u64; 15],
 }
 
-/// What is counted, in the order of etcd's JSON.
+/// The counters, in the order of etcd's JSON.
 #[derive(Clone, Copy)]
 pub(crate) enum Stat {
     GetSuccess,
@@ -53,8 +53,8 @@ impl Stats {
         self.counts[stat as usize] += 1;
     }
 
-    /// Counts `success` or, for a refusal, `fail`; but etcd counts some refusals as successes, those
-    /// with the codes in `passed`.
+    /// Increments `success` or `fail`. Errors with a code in `passed` count as successes, as in
+    /// etcd.
     pub(crate) fn judge<T>(
         &mut self,
         result: &Result<T, Error>,
@@ -76,7 +76,7 @@ impl Stats {
         out
     }
 
-    /// Of a snapshot; a count that is not there is 0.
+    /// Reads the counters from a snapshot; missing ones are 0.
     pub(crate) fn from_json(object: &Value) -> Stats {
         Stats { counts: NAMES.map(|name| object[name].as_u64().unwrap_or(0)) }
     }

@@ -1,4 +1,4 @@
-//! The store: the tree with its index, and what is read of it.
+//! The store: the tree, its index, reads and watches.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -10,28 +10,28 @@ use crate::path;
 use crate::stats::{Stat, Stats};
 use crate::{Action, Code, Error, Event, NodeExtern, Notice, Watch};
 
-/// When a key expires, and whether that is all that is said (V7, V8).
+/// The TTL options of a write.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct TtlOptionSet {
     /// Nanoseconds since 1970; none is permanent.
     pub expire_ns: Option<i64>,
-    /// Keeps the value, and tells nobody.
+    /// Updates only the TTL, without notifying watchers.
     pub refresh: bool,
 }
 
-/// One member's v2 tree. See the crate's prose.
+/// One member's v2 tree. See the crate documentation.
 #[derive(Clone, Debug)]
 pub struct Store {
     pub(crate) root: Node,
-    /// V1: one number for the whole tree.
+    /// The index of the last change anywhere in the tree.
     pub(crate) current_index: u64,
     pub(crate) history: EventHistory,
     pub(crate) hub: WatcherHub,
     pub(crate) stats: Stats,
-    /// What expires: when, the node's creation, its path. etcd's heap knows only the first; the
-    /// others put an order among equals that is the same on every member, restarted or not.
+    /// Expiring nodes as (expiry, created index, path). etcd's heap orders by expiry only; the
+    /// other fields break ties identically on every member, even after a restart.
     pub(crate) ttl_keys: BTreeSet<(i64, u64, String)>,
-    /// What nobody may change (V5).
+    /// The read-only paths.
     pub(crate) read_only: BTreeSet<String>,
 }
 
@@ -56,10 +56,10 @@ impl Store {
         self.current_index
     }
 
-    /// V4: one node; a directory with its children, all below it when `recursive`.
+    /// Reads a node. A directory includes its children, or all descendants when `recursive`.
     ///
     /// # Errors
-    /// 100 when it is not there, 104 when a file stands in the way.
+    /// 100 when it does not exist, 104 when an ancestor is a file.
     pub fn get(&mut self, path: &str, recursive: bool, now_ns: i64) -> Result<Event, Error> {
         let found = self.look(path, recursive, now_ns);
         self.stats.judge(&found, Stat::GetSuccess, Stat::GetFail, &[]);
@@ -77,12 +77,12 @@ impl Store {
         Ok(event)
     }
 
-    /// The value of a file, for who keeps records in the tree; not counted as a read.
+    /// The value of a file, for internal use. Not counted in the stats.
     pub fn value(&self, path: &str) -> Option<&str> {
         self.find(path).ok().filter(|node| !node.is_dir()).map(Node::value)
     }
 
-    /// Whether a directory lies there; not counted as a read.
+    /// Whether `path` is a directory. Not counted in the stats.
     pub fn is_dir(&self, path: &str) -> bool {
         self.find(path).is_ok_and(Node::is_dir)
     }
@@ -93,8 +93,8 @@ impl Store {
         found.into_iter().flat_map(BTreeMap::keys).map(String::as_str)
     }
 
-    /// All nodes below a directory, hidden ones too, parents before their children and in order; keys
-    /// begin below it. Not counted.
+    /// All descendants of a directory in pre-order, including hidden ones, with keys relative to
+    /// it. Not counted in the stats.
     pub fn nodes(&self, path: &str) -> Vec<(String, NodeExtern)> {
         let mut found = Vec::new();
         if let Ok(node) = self.find(path) {
@@ -105,10 +105,10 @@ impl Store {
         found
     }
 
-    /// V9: waits for the first change from `since_index` on, 0 for the next one; a stream for all.
+    /// Watches for the first change from `since_index` on (0 for the next), or for all if `stream`.
     ///
     /// # Errors
-    /// 401 when the history does not reach back so far.
+    /// 401 when the history does not go back that far.
     pub fn watch(
         &mut self,
         path: &str,
@@ -129,23 +129,23 @@ impl Store {
         Ok(Watch { start_index, event: None, watcher })
     }
 
-    /// The watcher hears no more.
+    /// Cancels a watcher.
     pub fn remove_watcher(&mut self, id: u64) {
         self.hub.remove(id);
     }
 
-    /// Who hears of what since the last call, in order.
+    /// Takes the pending watch notifications, in order.
     pub fn take_notices(&mut self) -> Vec<Notice> {
         self.hub.take_notices()
     }
 
-    /// Takes over the watchers of the store whose place this one takes: etcd's survive a snapshot
-    /// from the leader, and hear nothing of what it skipped.
+    /// Takes over the watchers of the store that this one replaces. As in etcd, they survive a
+    /// snapshot from the leader but miss the events that it skips.
     pub fn adopt_watchers(&mut self, before: &mut Store) {
         self.hub = std::mem::take(&mut before.hub);
     }
 
-    /// V7: whether a SYNC could end something one day.
+    /// Whether any key has a TTL, so that SYNC entries are needed.
     pub fn has_ttl_keys(&self) -> bool {
         !self.ttl_keys.is_empty()
     }

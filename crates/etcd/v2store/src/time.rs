@@ -19,8 +19,8 @@ pub fn format(unix_ns: i64) -> String {
     text
 }
 
-/// Nanoseconds since 1970 of such a text, in any zone; none when it is no time, or one that 64 bits
-/// cannot count (before 1677, after 2262).
+/// Parses an RFC 3339 time in any zone to nanoseconds since 1970. `None` if it is malformed or does
+/// not fit in 64 bits (before 1677, after 2262).
 pub fn parse(text: &str) -> Option<i64> {
     let (clock, zone) = text.split_at_checked(19)?;
     let digits = |from: usize, to: usize| -> Option<i64> {
@@ -43,7 +43,7 @@ pub fn parse(text: &str) -> Option<i64> {
     i64::try_from(ns).ok()
 }
 
-/// The nanoseconds of `.25`, and what follows them.
+/// Parses a fraction such as `.25` to nanoseconds, and returns the remaining text.
 fn fraction(text: &str) -> Option<(i64, &str)> {
     let Some(rest) = text.strip_prefix('.') else { return Some((0, text)) };
     let length = rest.bytes().take_while(u8::is_ascii_digit).count();
@@ -94,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_time_is_refused() {
+    fn invalid_times_are_rejected() {
         for text in [
             "",
             "2026",

@@ -1,4 +1,4 @@
-//! What changes the tree: each change takes the next index and makes one event.
+//! Writes to the tree. Each takes the next index and produces one event.
 
 use std::sync::Arc;
 
@@ -7,10 +7,10 @@ use crate::path::{self, PARTS_MAX};
 use crate::stats::Stat;
 use crate::{Action, Code, Error, Event, Store, TtlOptionSet};
 
-/// Expiry times before 2000 are no times at all (V7): etcd takes them for the work of JavaScript.
+/// Expiry times before 2000 mean "permanent": etcd assumes that they are JavaScript's zero time.
 const EXPIRE_NS_MIN: i64 = 946_684_800 * 1_000_000_000;
 
-/// What a new node is to be.
+/// The contents of a node to be created.
 struct Draft<'v> {
     dir: bool,
     value: &'v str,
@@ -18,11 +18,10 @@ struct Draft<'v> {
 }
 
 impl Store {
-    /// V2, V3: makes a node where none is; `unique` makes one with the index as its name below
-    /// `path`.
+    /// Creates a node. With `unique`, creates a child of `path` named after the index.
     ///
     /// # Errors
-    /// 105 when there is one, 104 when a file stands in the way.
+    /// 105 when it already exists, 104 when an ancestor is a file.
     pub fn create(
         &mut self,
         path: &str,
@@ -40,11 +39,11 @@ impl Store {
         Ok(self.commit(Arc::new(created?)))
     }
 
-    /// V2: makes a node or takes the place of a file. A refresh (V8) keeps the file's value.
+    /// Creates a node or replaces a file. A refresh keeps the file's value.
     ///
     /// # Errors
-    /// 102 when a directory is there, 104 when a file stands in the way, 100 for a refresh of
-    /// nothing.
+    /// 102 when it is a directory, 104 when an ancestor is a file, 100 for a refresh of a missing
+    /// key.
     pub fn set(
         &mut self,
         path: &str,
@@ -77,10 +76,10 @@ impl Store {
         Ok(Event { refresh: ttl.refresh, ..event })
     }
 
-    /// V2: a new value and time to live for a file, a new time to live for a directory.
+    /// Updates a file's value and TTL, or a directory's TTL.
     ///
     /// # Errors
-    /// 100 when it is not there, 102 for a value for a directory, 107 for the root.
+    /// 100 when it does not exist, 102 for a value on a directory, 107 for the root.
     pub fn update(
         &mut self,
         path: &str,
@@ -99,11 +98,11 @@ impl Store {
         Ok(self.commit(Arc::new(updated?)))
     }
 
-    /// V6: a new value for a file that has this value and index. An empty value and an index of 0
-    /// are not compared.
+    /// Updates a file if it has this value and index. An empty value and an index of 0 are not
+    /// compared.
     ///
     /// # Errors
-    /// 101 when it has not, 100 when it is not there, 102 for a directory, 107 for the root.
+    /// 101 on a mismatch, 100 when it does not exist, 102 for a directory, 107 for the root.
     pub fn compare_and_swap(
         &mut self,
         path: &str,
@@ -120,11 +119,11 @@ impl Store {
         Ok(self.commit(Arc::new(swapped?)))
     }
 
-    /// V5: takes a node away; a directory only with `dir`, one with children only with `recursive`,
-    /// which implies it.
+    /// Deletes a node. A directory needs `dir`; a non-empty one needs `recursive`, which implies
+    /// `dir`.
     ///
     /// # Errors
-    /// 100 when it is not there, 102 and 108 for a directory, 107 for the root.
+    /// 100 when it does not exist, 102 and 108 for a directory, 107 for the root.
     pub fn delete(
         &mut self,
         path: &str,
@@ -151,11 +150,10 @@ impl Store {
         Ok(self.remove(deleted?))
     }
 
-    /// V6: takes away a file that has this value and index, compared as in
-    /// [`Store::compare_and_swap`].
+    /// Deletes a file if it has this value and index, compared as in [`Store::compare_and_swap`].
     ///
     /// # Errors
-    /// 101 when it has not, 100 when it is not there, 102 for a directory.
+    /// 101 on a mismatch, 100 when it does not exist, 102 for a directory.
     pub fn compare_and_delete(
         &mut self,
         path: &str,
@@ -174,8 +172,9 @@ impl Store {
         Ok(self.remove(deleted?))
     }
 
-    /// V7: takes away what has expired by `cutoff_ns`, the time that the leader's SYNC says, in
-    /// order of time. Each is an event with an index; what lies in an expired directory goes with it.
+    /// Deletes the nodes that expired by `cutoff_ns`, the time in the leader's SYNC, in expiry
+    /// order. Each deletion is an event with an index. An expired directory is deleted with its
+    /// contents.
     pub fn delete_expired_keys(&mut self, cutoff_ns: i64, now_ns: i64) {
         while let Some((expire_ns, _, path)) = self.ttl_keys.first() {
             if *expire_ns > cutoff_ns {
@@ -183,7 +182,7 @@ impl Store {
             }
             let path = path.clone();
             let Ok(node) = self.find(&path) else {
-                // Each entry has its node; without it there is nothing to take away.
+                // Every entry should have a node; drop one that does not.
                 self.ttl_keys.pop_first();
                 continue;
             };
@@ -193,8 +192,8 @@ impl Store {
         }
     }
 
-    /// Makes a node and the directories above it, and the event that says so; [`Store::commit`]
-    /// ends the change.
+    /// Creates a node and its parent directories and returns the event to pass to
+    /// [`Store::commit`].
     fn add_node(
         &mut self,
         action: Action,
@@ -218,7 +217,7 @@ impl Store {
             Ok(node) => Some(node.repr(&path, false, now_ns)),
             Err(error) if error.code == Code::KeyNotFound => None,
             Err(error) => {
-                // etcd counts a set that failed, whatever it was.
+                // etcd counts this as a failed set, whatever the operation was.
                 self.stats.count(Stat::SetFail);
                 return Err(error);
             }
@@ -255,7 +254,7 @@ impl Store {
         }
     }
 
-    /// Changes value and time to live of a node in its place (V6), unless `check` objects.
+    /// Updates a node's value and TTL in place, unless `check` returns an error.
     fn rewrite(
         &mut self,
         action: Action,
@@ -291,7 +290,7 @@ impl Store {
         Ok(event)
     }
 
-    /// The event that a node goes.
+    /// The event for removing a node.
     fn farewell(&self, action: Action, path: String, node: &Node, now_ns: i64) -> Event {
         let prev_node = Some(node.repr(&path, false, now_ns));
         let mut event = Event::new(action, path, self.current_index + 1, node.created_index);
@@ -299,7 +298,7 @@ impl Store {
         Event { prev_node, ..event }
     }
 
-    /// Takes the event's node and all below it out of the tree and tells who watches any of them.
+    /// Removes the event's node and its descendants, and notifies their watchers.
     fn remove(&mut self, event: Event) -> Arc<Event> {
         let event = Arc::new(event);
         let (dir, name) = path::split(&event.node.key);
@@ -317,7 +316,7 @@ impl Store {
         self.commit(event)
     }
 
-    /// The change is done: its index counts, the history has it, watchers hear of it.
+    /// Completes a change: advances the index, adds the event to the history and notifies watchers.
     fn commit(&mut self, event: Arc<Event>) -> Arc<Event> {
         self.current_index = event.index();
         self.history.add(event.clone());
@@ -346,7 +345,7 @@ impl Store {
     }
 }
 
-/// V6: why a node cannot be swapped or deleted by comparison.
+/// Why a node cannot be swapped or deleted by comparison.
 fn not_comparable(
     node: &Node,
     path: &str,

@@ -1,4 +1,4 @@
-//! The snapshot's JSON: etcd's own is read and written byte for byte; what is none is refused.
+//! Snapshot JSON: etcd's round-trips byte for byte, and malformed data is rejected.
 
 use std::sync::Arc;
 
@@ -9,7 +9,7 @@ use v2store::{Action, Event, HISTORY_EVENTS_MAX, PARTS_MAX, Store, TtlOptionSet}
 const NAMESPACES: &[&str] = &["/0", "/1"];
 const NOW_NS: i64 = 1_795_000_000_000_000_000;
 
-/// Written by a real etcd 3.4.23 after some requests, but for the empty places of its history.
+/// A snapshot from etcd 3.4.23. The fixture abbreviates the empty history slots as `PADDING`.
 fn real() -> String {
     include_str!("etcd-3.4.23.snap.json").trim_end().replace("PADDING", &["null"; 984].join(","))
 }
@@ -23,7 +23,7 @@ fn put(store: &mut Store, path: &str, value: &str, ttl: TtlOptionSet) -> Arc<Eve
 }
 
 #[test]
-fn etcd_s_own_snapshot_is_read_and_written_byte_for_byte() {
+fn a_real_etcd_snapshot_round_trips_byte_for_byte() {
     let real = real();
     let mut store = recover(&real).expect("a store");
     assert_eq!(store.save(), real);
@@ -32,7 +32,7 @@ fn etcd_s_own_snapshot_is_read_and_written_byte_for_byte() {
     assert_eq!(store.value("/1/s"), Some("4"));
     let watch = store.watch("/1/d/e", false, false, 6).expect("a watch");
     let event = watch.event.expect("the history has it");
-    // The refreshes at 10 and 11 are passed over (V8).
+    // The refreshes at 10 and 11 are skipped.
     assert_eq!((event.action, event.index()), (Action::Delete, 12));
     store.delete_expired_keys(i64::MAX, NOW_NS);
     assert_eq!(store.index(), 17);
@@ -41,7 +41,7 @@ fn etcd_s_own_snapshot_is_read_and_written_byte_for_byte() {
 }
 
 #[test]
-fn a_full_history_starts_later_and_is_kept() {
+fn a_full_history_drops_old_events_and_survives_a_restore() {
     let mut store = Store::new(NAMESPACES);
     for number in 0..HISTORY_EVENTS_MAX + 5 {
         put(&mut store, "/1/k", &number.to_string(), TtlOptionSet::default());
@@ -55,9 +55,10 @@ fn a_full_history_starts_later_and_is_kept() {
     assert_eq!(watch.event.expect("the oldest").index(), 6);
 }
 
-/// Recorded from etcd 3.4.23: the removal of a key tells its streams, and so does its event (V9).
+/// Recorded from etcd 3.4.23: a stream is notified once by the node's removal and once by the
+/// event.
 #[test]
-fn a_stream_at_a_deleted_key_hears_twice() {
+fn a_stream_on_a_deleted_key_is_notified_twice() {
     let mut store = Store::new(NAMESPACES);
     let at = store.watch("/1/s", false, true, 0).expect("a watch").watcher.expect("an id");
     let above = store.watch("/1", true, true, 0).expect("a watch").watcher.expect("an id");
@@ -81,7 +82,7 @@ fn a_stream_at_a_deleted_key_hears_twice() {
 }
 
 #[test]
-fn what_members_compare_has_neither_counts_nor_seconds_left() {
+fn the_shared_image_excludes_stats_and_remaining_ttls() {
     let (mut early, mut late) = (Store::new(NAMESPACES), Store::new(NAMESPACES));
     let ttl = TtlOptionSet { expire_ns: Some(NOW_NS + 10_000_000_000), refresh: false };
     early.set("/1/k", false, "v", ttl, NOW_NS).expect("a set");
@@ -102,7 +103,7 @@ fn the_deepest_key_can_be_read_back_and_a_deeper_one_is_refused() {
     let again = recover(&store.save()).expect("a store");
     assert_eq!(again.value(&deepest), Some("v"));
     let error = store.set(&format!("{deepest}/d"), false, "", TtlOptionSet::default(), NOW_NS);
-    // A file is in the way before the depth is.
+    // The not-a-directory error takes precedence over the depth limit.
     assert_eq!(error.expect_err("a file").code as u32, 104);
     let deeper = format!("/1/e{}", "/d".repeat(PARTS_MAX - 1));
     let error = store.set(&deeper, false, "", TtlOptionSet::default(), NOW_NS);
@@ -111,7 +112,7 @@ fn the_deepest_key_can_be_read_back_and_a_deeper_one_is_refused() {
 }
 
 #[test]
-fn hostile_states_are_refused() {
+fn malformed_snapshots_are_rejected() {
     let changed = |path: &str, value: Value| {
         let mut state: Value = serde_json::from_str(&real()).expect("JSON");
         *state.pointer_mut(path).expect(path) = value;
@@ -157,9 +158,9 @@ fn hostile_states_are_refused() {
 }
 
 proptest! {
-    /// No byte changed anywhere may do worse than give an error or another store.
+    /// Changing any byte yields an error or a valid store.
     #[test]
-    fn a_changed_byte_is_no_panic(at in 0_usize..9000, byte: u8) {
+    fn a_corrupted_byte_does_not_panic(at in 0_usize..9000, byte: u8) {
         let mut state = real().into_bytes();
         let at = at % state.len();
         state[at] = byte;

@@ -1,4 +1,4 @@
-//! Random operations against a naive model: a flat list of paths (V1, V2, V3, V5, V6, V7).
+//! Random operations against a naive model: a flat list of paths.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ struct Entry {
     expire_ns: Option<i64>,
 }
 
-/// Every path with its entry; a directory is above whatever begins with it and a slash.
+/// A flat map of paths. A directory contains the paths that start with its path and a slash.
 #[derive(Default)]
 struct Model {
     entries: BTreeMap<String, Entry>,
@@ -57,7 +57,7 @@ impl Model {
         model
     }
 
-    /// The entry, or what is wrong on the way to it.
+    /// The entry, or the error from resolving its path.
     fn look(&self, path: &str) -> Result<Entry, Code> {
         for dir in above(path) {
             match self.entries.get(&dir) {
@@ -266,7 +266,7 @@ fn ops() -> impl Strategy<Value = Op> {
 
 proptest! {
     #[test]
-    fn the_tree_is_what_a_flat_list_says(ops in prop::collection::vec(ops(), 1..60)) {
+    fn the_tree_matches_a_flat_model(ops in prop::collection::vec(ops(), 1..60)) {
         let (mut store, mut model) = (Store::new(NAMESPACES), Model::new());
         for (number, op) in ops.iter().enumerate() {
             let value = number.to_string();
@@ -283,10 +283,10 @@ proptest! {
         same(&mut { again }, &model)?;
     }
 
-    /// Who watches everything hears of every change, once and in order, but not of hidden keys
-    /// and refreshes; and who asks the history hears the same.
+    /// A recursive watch on the root gets every change once and in order, except for hidden keys
+    /// and refreshes. Watches served from the history get the same events.
     #[test]
-    fn a_watcher_hears_of_every_change(ops in prop::collection::vec(ops(), 1..60)) {
+    fn a_watcher_is_notified_of_every_change(ops in prop::collection::vec(ops(), 1..60)) {
         let mut store = Store::new(NAMESPACES);
         let watcher = store.watch("/", true, true, 0).expect("a watch").watcher;
         let (mut heard, mut wanted) = (Vec::new(), Vec::new());

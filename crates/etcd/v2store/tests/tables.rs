@@ -1,4 +1,4 @@
-//! etcd's own tables for the v2 store (V1 to V9), read in place.
+//! Runs the v2 store cases taken from etcd's tests.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -6,10 +6,10 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 use v2store::{Error, Event, NodeExtern, Store, TtlOptionSet, Watch, is_hidden};
 
-/// Some day of 2026; the tables' clocks start after 2000 and stand still.
+/// A day in 2026. The tables need a frozen clock that starts after 2000.
 const START_NS: i64 = 1_795_000_000_000_000_000;
 
-/// A store as a table drives it: with a clock, and with what its watchers have yet to take.
+/// A store under test, with a clock and each watcher's undelivered events.
 struct Bench {
     store: Store,
     now_ns: i64,
@@ -157,7 +157,7 @@ impl Bench {
 }
 
 #[test]
-fn etcd_s_own_cases_hold() {
+fn the_store_matches_etcds_test_cases() {
     let cases = crate::support::cases("etcd-v2store/v2store_ops.jsonl");
     let (mut steps, mut checks) = (0, 0);
     for case in cases.iter().filter(|case| case.get("steps").is_some()) {
@@ -169,7 +169,7 @@ fn etcd_s_own_cases_hold() {
                 checks += 1;
                 let at = format!("{} step {number}: {field} of {answer:?}", case["name"]);
                 let got = answer.get(field);
-                // What an answer does not have at all is null only below something that is null.
+                // A missing field counts as null only if its parent is null.
                 let above = field.split('.').next().and_then(|above| answer.get(above));
                 let got = got.or(above.filter(|above| above.is_null()));
                 assert_eq!(got, Some(wanted), "{at}");
@@ -182,7 +182,7 @@ fn etcd_s_own_cases_hold() {
 }
 
 #[test]
-fn what_is_hidden_is_hidden() {
+fn is_hidden_matches_etcds_test_cases() {
     let cases = crate::support::cases("etcd-v2store/v2store_ops.jsonl");
     let rows = cases.iter().filter_map(|case| case["is_hidden"].as_array()).flatten();
     let mut count = 0;

@@ -1,4 +1,4 @@
-//! Requests in one line each, and where the tables of others lie.
+//! Request shorthands and loading of the external test tables.
 
 #![allow(clippy::disallowed_methods)] // a test reads its tables from real files
 
@@ -9,7 +9,7 @@ use proto::etcdserverpb::*;
 
 pub(crate) const SALT: [u8; 16] = *b"0123456789abcdef";
 
-/// The text of a table, or `None` after one line that says it is absent.
+/// Reads a table. If it is absent, prints a notice and returns `None`.
 pub(crate) fn table(name: &str) -> Option<String> {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../../shared/external/etcd-server/");
     let text = std::fs::read_to_string(format!("{path}{name}")).ok();
@@ -19,7 +19,7 @@ pub(crate) fn table(name: &str) -> Option<String> {
     text
 }
 
-/// Calls on a store that say only what matters.
+/// Shorthands for requests to a store.
 pub(crate) trait Short {
     fn user(&mut self, name: &str, password: &str) -> Result<(), Error>;
     fn user_without_password(&mut self, name: &str) -> Result<(), Error>;
@@ -37,7 +37,7 @@ pub(crate) trait Short {
     fn disable(&mut self);
     /// With user and role root, enabled.
     fn with_root() -> Self;
-    /// The user as of now.
+    /// The user's `AuthInfo` at the current auth revision.
     fn who(&self, name: &str) -> AuthInfo;
 }
 

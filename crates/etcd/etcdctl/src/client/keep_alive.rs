@@ -1,6 +1,6 @@
-//! Keeping leases alive (`clientv3/lease.go`): one request right away, the next after a third of the
-//! TTL, on a stream that is opened again when it breaks. The lease counts as lost when an answer says
-//! so or when its TTL has passed without one.
+//! Lease keep-alives (`clientv3/lease.go`): one request immediately, then one every third of the
+//! TTL, on a stream that is reopened when it breaks. The lease is lost when the server reports that
+//! or the TTL passes without a response.
 //!
 //! clientv3 shares one stream among all leases of a client; here there is one lease.
 
@@ -14,24 +14,25 @@ use super::{Client, ClientError, decode};
 use crate::exit::Exit;
 use crate::task;
 
-/// How often it looks whether something is due, and its pause after a stream has broken.
+/// The polling interval, and the pause after a stream breaks.
 const TICK_US: u64 = 500_000;
 const SECOND_US: u64 = 1_000_000;
 
-/// What is due when.
+/// When the next keep-alive is due, and when the lease counts as lost.
 struct Schedule {
     send_at_us: Cell<u64>,
     lost_at_us: Cell<u64>,
 }
 
-/// Keeps lease `id` until it is lost. `renewed` sees every answer and may end it by an error.
+/// Keeps lease `id` alive until it is lost. `renewed` gets every response and may stop with an
+/// error.
 pub(crate) async fn keep_alive(
     client: &Client<'_>,
     id: i64,
     renewed: &dyn Fn(&LeaseKeepAliveResponse) -> Result<(), Exit>,
 ) -> Result<(), Exit> {
     let now_us = client.system.now_us();
-    // Until the first answer, the time for a connection and a second.
+    // The first response must arrive within the dial timeout plus a second.
     let patience_us = u64::try_from(client.config.dial_timeout_ns).unwrap_or(0) / 1_000 + SECOND_US;
     let lost_at_us = Cell::new(now_us + patience_us);
     let schedule = Schedule { send_at_us: Cell::new(now_us), lost_at_us };
@@ -81,7 +82,7 @@ async fn renew(
     }
 }
 
-/// Sends whenever it is time; looks every half second, so a slow answer makes it send again.
+/// Checks every 500 ms whether a keep-alive is due, so a slow response causes a resend.
 async fn send(client: &Client<'_>, wire: &Wire<'_, '_>, id: i64, schedule: &Schedule) {
     loop {
         if schedule.send_at_us.get() <= client.system.now_us() {
@@ -108,7 +109,7 @@ pub(crate) async fn keep_alive_once(
         let wire = client.open(method::lease::LEASE_KEEP_ALIVE, false).await?;
         wire.send(&LeaseKeepAliveRequest { id });
         match next(&wire).await {
-            // TTL 0 is how the server says that there is no such lease (L6).
+            // The server reports an unknown lease as TTL 0.
             Ok(reply) if reply.ttl <= 0 => {
                 return Err(ClientError::Status(error::lease_not_found()));
             }

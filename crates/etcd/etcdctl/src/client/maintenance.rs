@@ -1,6 +1,6 @@
-//! Calls to one member, whichever endpoints the client has (`clientv3/maintenance.go`).
+//! Calls to one specific member, regardless of the client's endpoints (`clientv3/maintenance.go`).
 //!
-//! clientv3 logs in again for each, which the raft index of a cluster with authentication shows.
+//! clientv3 authenticates again for each call, which advances the raft index when auth is enabled.
 
 use proto::etcdserverpb::{
     DefragmentRequest, DefragmentResponse, HashKvRequest, HashKvResponse, StatusRequest,
@@ -11,7 +11,7 @@ use proto::{Profile, method};
 use super::{Client, ClientError, Config, Deadline, Retry};
 
 impl<'a> Client<'a> {
-    /// What the member behind `endpoint` says of itself.
+    /// The status of the member at `endpoint`.
     pub(crate) async fn status(
         &self,
         deadline: Deadline,
@@ -34,7 +34,7 @@ impl<'a> Client<'a> {
         client.call(deadline, method, &request, Retry::Repeatable).await
     }
 
-    /// Has it write its database anew, without free pages.
+    /// Defragments the member's database.
     pub(crate) async fn defragment(
         &self,
         deadline: Deadline,
@@ -45,7 +45,7 @@ impl<'a> Client<'a> {
         client.call(deadline, method, &request, Retry::Never).await
     }
 
-    /// A connection to `endpoint` alone, with a token that is new.
+    /// A connection to `endpoint` alone, with a fresh token.
     async fn dial(&self, endpoint: &str) -> Result<Client<'a>, ClientError> {
         self.log_in(Deadline::of_dial(self.system, &self.config)).await.map_err(|why| {
             let what = "failed to getToken from endpoint";

@@ -1,5 +1,5 @@
-//! Keys as they are, and then every change (`clientv3/mirror/syncer.go`): a base in pages, all of one
-//! revision, and a watch from the revision after it.
+//! List and watch (`clientv3/mirror/syncer.go`): a paginated read at one revision, then a watch
+//! from the next revision.
 
 use bytes::Bytes;
 use proto::etcdserverpb::{RangeRequest, RangeResponse, WatchCreateRequest};
@@ -9,7 +9,7 @@ use super::{Client, ClientError, Deadline, Retry, get, with_prefix};
 
 /// How many keys come in one page.
 const PAGE: i64 = 1_000;
-/// Any key does to learn the present revision.
+/// Reading any key returns the current revision.
 const ANY_KEY: &[u8] = b"foo";
 
 /// Follows all keys that begin with a prefix.
@@ -22,7 +22,7 @@ pub(crate) struct Syncer<'c, 'a> {
 }
 
 impl<'c, 'a> Syncer<'c, 'a> {
-    /// Of the present, or as of `revision` where that is positive.
+    /// Starts at `revision`, or at the current one if that is 0.
     pub(crate) async fn new(
         client: &'c Client<'a>,
         prefix: Bytes,

@@ -1,5 +1,5 @@
 //! clientv3: endpoints, a balancer, deadlines, logins, retries and error texts
-//! (`clientv3/client.go`, `retry_interceptor.go`, and what grpc-go's balancer does beneath).
+//! (`clientv3/client.go`, `retry_interceptor.go`, and grpc-go's balancer).
 //!
 //! A call waits for a connection until its deadline, as etcd's `WaitForReady` does: endpoints that
 //! refuse are tried again after gRPC's back-off, others in turn. An endpoint that accepts and never
@@ -50,21 +50,22 @@ const RETRY_PAUSE_US: u64 = 25_000;
 /// jittered by a fifth.
 const CONNECT_PAUSE_US: u64 = 1_000_000;
 const CONNECT_PAUSE_MAX_US: u64 = 120_000_000;
-/// The largest message that a client sends, unless told otherwise.
+/// The default maximum size of a request.
 pub(crate) const MAX_SEND_BYTES: usize = 2 * 1024 * 1024;
 
-/// Where to connect, how, and as whom.
+/// The endpoints, transport settings and credentials.
 #[derive(Clone, Debug)]
 pub(crate) struct Config {
     /// As given: `host:port`, `http://...`, `https://...`, `unix:...`.
     pub(crate) endpoints: Vec<String>,
-    /// How to speak TLS, which endpoints without a scheme want then too. Without it an `https`
-    /// endpoint is checked against no authority at all.
+    /// TLS settings, which also apply to endpoints without a scheme. Without them an `https`
+    /// endpoint is verified against an empty CA pool.
     pub(crate) tls: Option<Tls>,
     /// Time for the login; zero and less is no limit.
     pub(crate) dial_timeout_ns: i64,
     pub(crate) login: Option<Login>,
-    /// The tool gives the client a logger, which writes otherwise than the client's own. From 3.5 on.
+    /// Whether the tool passes its logger, which has a different format from the client's. From 3.5
+    /// on.
     pub(crate) has_logger: bool,
     pub(crate) max_send_bytes: usize,
     pub(crate) max_receive_bytes: usize,
@@ -84,7 +85,7 @@ pub(crate) struct Deadline {
 }
 
 impl Deadline {
-    /// Of calls that wait as long as it takes.
+    /// No deadline.
     pub(crate) const NEVER: Deadline = Deadline { at_us: u64::MAX };
 
     /// `ns` from now; zero, negative and sub-microsecond values have expired already.
@@ -93,7 +94,7 @@ impl Deadline {
         Deadline { at_us: system.now_us().saturating_add(us) }
     }
 
-    /// Of a login.
+    /// The deadline for logging in.
     fn of_dial(system: &dyn System, config: &Config) -> Self {
         match config.dial_timeout_ns {
             ..=0 => Deadline::NEVER,
@@ -101,7 +102,7 @@ impl Deadline {
         }
     }
 
-    /// What is left of it.
+    /// The remaining time.
     fn left_us(self, system: &dyn System) -> u64 {
         self.at_us.saturating_sub(system.now_us())
     }
@@ -131,7 +132,7 @@ pub(crate) enum ClientError {
     Deadline,
     /// The server's or the transport's answer.
     Status(Status),
-    /// What somebody else says, such as why a watch ended.
+    /// An error message from elsewhere, such as a watch's cancel reason.
     Text(String),
     /// The client's own text.
     Local(&'static str),
@@ -161,7 +162,7 @@ pub(crate) struct Client<'a> {
     profile: Profile,
     config: Config,
     target: String,
-    /// Its own end of its connections, which logs tell since 3.6.
+    /// The local port of its connections, which is logged since 3.6.
     local_port: u64,
     /// Dialled for one endpoint alone, as maintenance calls are.
     direct: bool,
@@ -169,11 +170,11 @@ pub(crate) struct Client<'a> {
     /// The endpoint that is next in turn.
     turn: Cell<usize>,
     token: RefCell<Option<String>>,
-    /// What the futures that share this client do for each other.
+    /// Signals changes between the futures that share this client.
     pub(crate) stir: Stir,
 }
 
-/// One end of a connection that may or may not come about.
+/// An endpoint and its connection state.
 struct Peer {
     endpoint: Endpoint,
     refusal: RefCell<Option<Refusal>>,
@@ -212,7 +213,7 @@ impl<'a> Client<'a> {
 
     fn with_target(system: &'a dyn System, config: Config, target: String, direct: bool) -> Self {
         let tls = config.tls.is_some();
-        // Any free one does; the target has chance enough in it.
+        // Any ephemeral port will do; the target is random enough to derive one from.
         let mix = |port: u64, byte: u8| port.wrapping_mul(31).wrapping_add(byte.into());
         let local_port = 32_768 + target.bytes().fold(0, mix) % 28_232;
         let peers = config.endpoints.iter().map(|endpoint| Peer::new(endpoint, tls));
@@ -230,7 +231,7 @@ impl<'a> Client<'a> {
         }
     }
 
-    /// Gets a token, if there is a login. A server without authentication needs none (A4).
+    /// Gets a token, if there is a login. A server without authentication needs none.
     fn log_in(&self, deadline: Deadline) -> LocalFuture<'_, Result<(), ClientError>> {
         Box::pin(async move {
             let Some(Login { name, password }) = self.config.login.clone() else { return Ok(()) };
@@ -249,7 +250,7 @@ impl<'a> Client<'a> {
         })
     }
 
-    /// What a call to this endpoint carries.
+    /// The metadata for a call to this endpoint.
     fn metadata(&self, index: usize, require_leader: bool) -> Metadata {
         let tls_session = self.endpoints[index].session.get();
         let token = self.token.borrow().clone();
@@ -319,8 +320,8 @@ impl<'a> Client<'a> {
         }
     }
 
-    /// Whether a new token may help: the old one is unknown or, from 3.5 on, of an earlier state of
-    /// the users (A3).
+    /// Whether logging in again may help: the token is invalid or, from 3.5 on, its auth revision
+    /// is old.
     fn is_stale_login(&self, status: &Status) -> bool {
         self.config.login.is_some()
             && (status.message == error::invalid_auth_token().message
@@ -340,7 +341,7 @@ impl<'a> Client<'a> {
         if pause_us < left_us { Ok(()) } else { Err(ClientError::Deadline) }
     }
 
-    /// One attempt: waits for an endpoint that takes the call, and tells which it was.
+    /// One attempt. Waits for an endpoint that accepts the call and records it in `reached`.
     async fn attempt(
         &self,
         deadline: Deadline,
@@ -399,7 +400,7 @@ impl<'a> Client<'a> {
         }
     }
 
-    /// Sees to a TLS session where the endpoint wants one; false if there is none to be had now.
+    /// Establishes a TLS session if the endpoint needs one; false if that fails.
     async fn connect(
         &self,
         index: usize,
@@ -427,15 +428,15 @@ impl<'a> Client<'a> {
         Ok(false)
     }
 
-    /// Nobody listens at an endpoint.
+    /// Records a refused connection.
     fn refused(&self, index: usize) {
         let peer = &self.endpoints[index];
         peer.session.set(None);
         peer.refused(self.system, connection_error(&peer.endpoint.refusal(self.system)));
     }
 
-    /// The connection was closed before the server looked at the call: a listener that wants TLS, or
-    /// a session of another process than the one that listens now.
+    /// Handles a connection closed before the call was read: the listener requires TLS, or the
+    /// session belongs to a previous process.
     fn closed(&self, index: usize) {
         let peer = &self.endpoints[index];
         if peer.session.take().is_none() {
@@ -463,7 +464,7 @@ impl<'a> Client<'a> {
         Err(earliest_us)
     }
 
-    /// What gRPC says when the context expires while there is no connection.
+    /// gRPC's status when the context expires without a connection.
     fn expired(&self) -> Status {
         let refusal = self
             .endpoints
@@ -472,7 +473,7 @@ impl<'a> Client<'a> {
         let text = match refusal {
             None => "context deadline exceeded".to_string(),
             Some(why) if self.profile >= Profile::V3_6 => {
-                // What newer versions of gRPC and of Go say.
+                // The wording of newer gRPC and Go versions.
                 let why = why.replace("while dialing dial", "while dialing: dial").replace(
                     "handshake failed: x509:",
                     "handshake failed: tls: failed to verify certificate: x509:",
@@ -527,7 +528,7 @@ impl<'a> Client<'a> {
     }
 }
 
-/// An attempt that came to nothing.
+/// A failed attempt.
 struct Failed {
     method: &'static str,
     /// The endpoint that had a connection for it.
@@ -553,7 +554,7 @@ fn is_lasting(status: &Status) -> bool {
     !matches!(status.code, Code::Unavailable | Code::Internal)
 }
 
-/// What becomes of a call whose connection broke.
+/// The status of a call whose connection broke.
 fn closing() -> Status {
     Status::new(Code::Unavailable, "transport is closing")
 }

@@ -15,7 +15,7 @@ pub(crate) fn prefix_end(prefix: &[u8]) -> Bytes {
     Bytes::from(end)
 }
 
-/// Start and end of all keys that begin with `prefix`; every key begins with nothing.
+/// The range of all keys with `prefix`; an empty prefix selects all keys.
 pub(crate) fn with_prefix(prefix: Bytes) -> (Bytes, Bytes) {
     if prefix.is_empty() {
         return (Bytes::from_static(ZERO), Bytes::from_static(ZERO));
@@ -29,7 +29,7 @@ mod tests {
     use super::prefix_end;
 
     #[test]
-    fn a_prefix_ends_where_its_last_byte_can_grow() {
+    fn prefix_end_increments_the_last_byte_below_0xff() {
         for (prefix, end) in [
             (&b"key"[..], &b"kez"[..]),
             (b"a\xff", b"b"),

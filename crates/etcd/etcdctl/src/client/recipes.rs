@@ -1,7 +1,7 @@
-//! Locks and elections over leases (`clientv3/concurrency`): a session, the queue of keys under a
-//! prefix, the mutex and the election on it (Y1..Y5).
+//! Sessions, mutexes and elections (`clientv3/concurrency`). Waiters queue as leased keys under a
+//! prefix.
 //!
-//! Left out: TryLock, STM, and the recipes that servers offer as a service.
+//! Left out: TryLock, STM, and the server-side lock and election services.
 
 use std::cell::Cell;
 use std::future::{Future, poll_fn};
@@ -69,7 +69,7 @@ async fn wait_for(flag: &Cell<bool>) {
     poll_fn(|_| if flag.get() { Poll::Ready(()) } else { Poll::Pending }).await;
 }
 
-/// A lease that is kept alive (Y1).
+/// A lease that is kept alive.
 pub(crate) struct Session<'c, 'a> {
     client: &'c Client<'a>,
     lease: i64,
@@ -77,7 +77,7 @@ pub(crate) struct Session<'c, 'a> {
 }
 
 impl<'c, 'a> Session<'c, 'a> {
-    /// Gets a lease of `ttl_s` seconds. Somebody must [`keep`](Session::keep) it.
+    /// Grants a lease of `ttl_s` seconds. The caller must poll [`keep`](Session::keep).
     pub(crate) async fn new(client: &'c Client<'a>, ttl_s: i64) -> Result<Self, ClientError> {
         let request = LeaseGrantRequest { ttl: ttl_s, id: 0 };
         let method = method::lease::LEASE_GRANT;
@@ -106,7 +106,7 @@ struct Place {
     revision: i64,
 }
 
-/// A lock: the oldest key under the prefix holds it (Y2).
+/// A lock: the oldest key under the prefix holds it.
 pub(crate) struct Mutex<'s, 'c, 'a> {
     session: &'s Session<'c, 'a>,
     prefix: Bytes,
@@ -115,7 +115,7 @@ pub(crate) struct Mutex<'s, 'c, 'a> {
 /// A lock that is held.
 pub(crate) struct Held {
     pub(crate) key: Bytes,
-    /// The store's revision when that was known.
+    /// The store's revision when the lock was acquired.
     pub(crate) revision: i64,
 }
 
@@ -148,7 +148,7 @@ impl<'s, 'c, 'a> Mutex<'s, 'c, 'a> {
                 Ok(Held { key: place.key, revision })
             }
             Err(why) => {
-                // What the wait failed of is what is told.
+                // Report the error from waiting, not one from unlocking.
                 let _ignored = self.unlock(&place.key).await;
                 Err(why)
             }
@@ -164,7 +164,7 @@ impl<'s, 'c, 'a> Mutex<'s, 'c, 'a> {
     }
 }
 
-/// An election: the oldest key under the prefix leads, its value is the proposal (Y5).
+/// An election: the oldest key under the prefix leads, its value is the proposal.
 pub(crate) struct Election<'s, 'c, 'a> {
     session: &'s Session<'c, 'a>,
     prefix: Bytes,
@@ -181,8 +181,7 @@ impl<'s, 'c, 'a> Election<'s, 'c, 'a> {
         Election { session, prefix: Bytes::from(format!("{name}/")) }
     }
 
-    /// Stands for election with `proposal` and waits to win. If that is interrupted, the candidate
-    /// resigns.
+    /// Campaigns with `proposal` and waits to win. Resigns if interrupted.
     pub(crate) async fn campaign(
         &self,
         interrupt: &Interrupt,
@@ -318,7 +317,7 @@ async fn enter(
     Ok((Place { key, revision }, reply))
 }
 
-/// Waits until nothing under `prefix` is as old as `revision` or older, the newest of those first.
+/// Waits until all keys under `prefix` created at or before `revision` are deleted, newest first.
 async fn wait_for_turn(
     client: &Client<'_>,
     prefix: &Bytes,

@@ -1,8 +1,8 @@
-//! TLS at the client's end: files become a [`Tls`], and a [`handshake`] with an address becomes a
-//! session that calls name (`pkg/transport`'s `ClientConfig`, Go's `crypto/tls`).
+//! Client-side TLS (`pkg/transport`'s `ClientConfig`, Go's `crypto/tls`): loads files into a
+//! [`Tls`] and runs the [`handshake`] that opens a session for later calls.
 //!
-//! The server's certificate is checked here; the client's is checked by the server, which also puts
-//! its common name to the calls. Left out: a system's own authorities, of which this host has none.
+//! The server's certificate is verified here. The server verifies the client's and attaches its
+//! common name to calls. Left out: system CAs, which the simulated host does not have.
 
 use std::rc::Rc;
 
@@ -14,7 +14,7 @@ use proto::{Metadata, Status};
 use crate::files::Files;
 use crate::system::{CallError, LocalFuture, System};
 
-/// What a client presents and whom it trusts. The default trusts nobody and presents nothing.
+/// The client's certificate and trusted CAs. The default has neither.
 pub(crate) type Tls = Rc<ClientConfig>;
 
 /// Paths of PEM files; empty ones were not given.
@@ -31,8 +31,7 @@ impl TlsFiles<'_> {
         self.cert.is_empty() && self.key.is_empty() && self.ca.is_empty()
     }
 
-    /// Reads the files and looks whether they fit together. The error is the line that the tools
-    /// print.
+    /// Loads the files and checks that they match. The error is the line that the tools print.
     pub(crate) fn load(&self, files: &dyn Files) -> Result<ClientConfig, String> {
         let TlsFiles { cert, key, ca } = *self;
         if cert.is_empty() != key.is_empty() {
@@ -52,17 +51,17 @@ impl TlsFiles<'_> {
     }
 }
 
-/// Why a handshake came to nothing.
+/// Why a handshake failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum HandshakeError {
-    /// Nobody listens.
+    /// The connection was refused.
     Refused,
-    /// Go's text: what is wrong with the server, or what it says of the client.
+    /// Go's message: a failure to verify the server, or the server's alert.
     Failed(String),
 }
 
-/// Connects to `address`, which is to be the server called `host` (`name` or `name:port`). The number
-/// goes into the metadata of the calls that travel on the connection.
+/// Connects to `address` and verifies it as `host` (`name` or `name:port`). Returns the session ID
+/// for the metadata of later calls.
 pub(crate) fn handshake<'c>(
     system: &'c dyn System,
     address: &'c str,
@@ -105,7 +104,7 @@ pub(crate) fn is_closed(status: &Status) -> bool {
     *status == closed()
 }
 
-/// What a certificate must be valid for: the host without its port.
+/// The name to verify the certificate against: the host without its port.
 fn server_name(host: &str) -> &str {
     match host.rsplit_once(':') {
         Some((name, _)) if !name.contains(':') || name.ends_with(']') => name,

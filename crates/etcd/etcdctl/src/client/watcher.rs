@@ -1,8 +1,9 @@
-//! Watches of one client over one stream (`clientv3/watch.go`): created one after the other, numbered
-//! by the server, resumed on a new stream, at the revision after the last one seen, when the old one
-//! breaks.
+//! A client's watches, multiplexed on one stream (`clientv3/watch.go`). They are created one at a
+//! time and get their IDs from the server. When the stream breaks, they resume on a new one after
+//! the last revision seen.
 //!
-//! Left out: streams apart for contexts with different metadata, filters, and created-notifications.
+//! Left out: separate streams for contexts with different metadata, filters, and creation
+//! notifications.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
@@ -23,25 +24,25 @@ use super::{Client, decode, is_lasting};
 /// The shortest and the longest pause before a broken stream is opened again.
 const REOPEN_PAUSE_US: u64 = 1_000;
 const REOPEN_PAUSE_MAX_US: u64 = 100_000;
-/// The id of what is for every watch of a stream.
+/// The watch ID of responses addressed to all watches of a stream.
 const EVERYBODY: i64 = -1;
 
-/// What a watch delivers at a time.
+/// One response delivered to a watch.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Watched {
     pub(crate) header: ResponseHeader,
-    /// Absent if the client made this up because the watch has ended.
+    /// `None` if the client synthesised this response because the watch ended.
     pub(crate) events: Option<Vec<Event>>,
     pub(crate) compact_revision: i64,
     pub(crate) canceled: bool,
-    /// What the server says of that.
+    /// The server's reason for cancelling.
     pub(crate) cancel_reason: String,
     /// Why the watch has ended, as the tool prints it.
     pub(crate) error: Option<String>,
 }
 
 impl Watched {
-    /// Tells of progress and nothing else.
+    /// Whether this is a progress notification.
     pub(crate) fn is_progress(&self) -> bool {
         let empty = self.events.as_ref().is_none_or(Vec::is_empty);
         empty && self.error.is_none() && self.header.revision != 0
@@ -52,7 +53,7 @@ impl Watched {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct WatchId(usize);
 
-/// All watches of a client. Somebody must [`drive`](Watcher::drive) it.
+/// All watches of a client. The caller must poll [`drive`](Watcher::drive).
 pub(crate) struct Watcher<'c, 'a> {
     client: &'c Client<'a>,
     require_leader: bool,
@@ -64,12 +65,12 @@ struct State {
     /// How many watches have ever been asked for.
     begun: usize,
     watches: BTreeMap<WatchId, Watch>,
-    /// Not created (again) yet, in their order; one request is on its way at a time.
+    /// Watches waiting to be created or resumed, in order. Only one create request is in flight.
     waiting: VecDeque<WatchId>,
     create_sent: bool,
-    /// The server's numbers on the present stream.
+    /// The server's watch IDs on the current stream.
     numbers: BTreeMap<i64, WatchId>,
-    /// Requests beside those to create.
+    /// Pending requests other than creates.
     outbox: Vec<RequestUnion>,
     /// The beginning of an answer that comes in fragments.
     fragment: Option<WatchResponse>,
@@ -77,7 +78,7 @@ struct State {
 
 #[derive(Default)]
 struct Watch {
-    /// Its start moves on with what has been seen.
+    /// Its start revision advances as responses arrive.
     request: WatchCreateRequest,
     queue: VecDeque<Watched>,
     over: bool,
@@ -99,7 +100,7 @@ impl<'c, 'a> Watcher<'c, 'a> {
         id
     }
 
-    /// Ends a watch that nobody follows any more.
+    /// Cancels a watch.
     pub(crate) fn cancel(&self, id: WatchId) {
         let mut state = self.state.borrow_mut();
         state.watches.remove(&id);
@@ -111,14 +112,14 @@ impl<'c, 'a> Watcher<'c, 'a> {
         }
     }
 
-    /// Asks the server how far it is; the answer comes to every watch.
+    /// Requests a progress notification, which is delivered to every watch.
     pub(crate) fn request_progress(&self) {
         let request = RequestUnion::ProgressRequest(WatchProgressRequest {});
         self.state.borrow_mut().outbox.push(request);
         self.client.stir.note();
     }
 
-    /// What comes next on a watch; `None` when it is over.
+    /// The watch's next response; `None` when it has ended.
     pub(crate) async fn next(&self, id: WatchId) -> Option<Watched> {
         poll_fn(|_| {
             let mut state = self.state.borrow_mut();
@@ -201,7 +202,7 @@ impl State {
         !self.waiting.is_empty() || !self.numbers.is_empty() || !self.outbox.is_empty()
     }
 
-    /// Everything that was created on the old stream waits to be created on the new one.
+    /// Requeues all watches of the old stream for creation on the new one.
     fn rejoin(&mut self) {
         self.waiting.extend(std::mem::take(&mut self.numbers).into_values());
         self.create_sent = false;
@@ -216,7 +217,7 @@ impl State {
                     self.create_sent = true;
                     send(RequestUnion::CreateRequest(watch.request.clone()));
                 }
-                // Nobody follows it any more.
+                // The watch was cancelled in the meantime.
                 None => {
                     self.waiting.pop_front();
                 }
@@ -230,7 +231,7 @@ impl State {
             self.fragment = None;
             self.created(response);
         } else if response.canceled && response.compact_revision == 0 {
-            // Ends in silence, as in clientv3.
+            // Ends without an error, as in clientv3.
             self.fragment = None;
             if let Some(id) = self.numbers.remove(&response.watch_id) {
                 self.end(id, None);
@@ -313,7 +314,7 @@ impl State {
         self.outbox.push(RequestUnion::CancelRequest(cancel));
     }
 
-    /// A watch is over, for a reason or silently.
+    /// Ends a watch, with an error if `why` is given.
     fn end(&mut self, id: WatchId, why: Option<&str>) {
         if let Some(watch) = self.watches.get_mut(&id) {
             let error = why.map(str::to_string);
@@ -368,7 +369,7 @@ mod tests {
     }
 
     #[test]
-    fn a_watch_resumes_after_what_it_has_seen() {
+    fn a_watch_resumes_after_the_last_revision_seen() {
         let mut state = created(1);
         assert_eq!(state.watches[&WatchId(0)].request.start_revision, 5);
         let kv = proto::mvccpb::KeyValue { mod_revision: 8, ..Default::default() };
@@ -383,7 +384,7 @@ mod tests {
     }
 
     #[test]
-    fn progress_for_everybody_comes_to_every_watch() {
+    fn stream_wide_progress_reaches_every_watch() {
         let mut state = created(2);
         let watch_id = EVERYBODY;
         state.take(WatchResponse { header: header(9), watch_id, ..Default::default() });
@@ -407,7 +408,7 @@ mod tests {
     }
 
     #[test]
-    fn a_compacted_watch_tells_why_and_is_over() {
+    fn a_compacted_watch_ends_with_an_error() {
         let mut state = created(1);
         let canceled = true;
         let compact_revision = 5;

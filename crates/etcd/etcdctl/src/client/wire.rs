@@ -1,5 +1,4 @@
-//! A stream over whichever endpoint takes it. Left out: retries of a stream, which clientv3 leaves to
-//! those who use it.
+//! Opens a stream on any available endpoint. As in clientv3, retrying a stream is up to the caller.
 
 use bytes::Bytes;
 use prost::Message;
@@ -21,18 +20,18 @@ pub(super) struct Wire<'c, 'a> {
 /// Why a stream has ended.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Broken {
-    /// It never was: nobody listens. Opening another one waits for its turn.
+    /// The connection failed. Opening another stream waits for the back-off.
     NotOpened,
-    /// The server has said all.
+    /// The server closed the stream normally.
     End,
     Status(Status),
 }
 
 /// A member's database.
 pub(crate) struct Saved {
-    /// With its sum at the end.
+    /// With its checksum at the end.
     pub(crate) file: Vec<u8>,
-    /// What the member says that its schema is of; nothing before 3.6.
+    /// The storage version that the member reports; empty before 3.6.
     pub(crate) version: String,
 }
 
@@ -64,7 +63,8 @@ impl<'a> Client<'a> {
         &self.config.endpoints
     }
 
-    /// Waits for an endpoint and opens a stream there, with a token of its own if there is a login.
+    /// Waits for an endpoint and opens a stream there, logging in again first if there are
+    /// credentials.
     pub(super) async fn open(
         &self,
         method: &'static str,

@@ -16,7 +16,7 @@ pub(super) fn list(invocation: &Invocation<'_>) -> Result<Plan, Exit> {
     Ok(Plan::read(method::maintenance::ALARM, &AlarmRequest::default(), show))
 }
 
-/// Disarms every alarm that is raised, one call each (K4); those that fail are passed over.
+/// Disarms every active alarm with one call each, ignoring failures.
 pub(super) async fn disarm(mut invocation: Invocation<'_>) -> Result<(), Exit> {
     invocation.no_args("alarm disarm command accepts no arguments")?;
     let deadline = invocation.deadline();

@@ -14,7 +14,7 @@ use crate::process::Invocation;
 
 const ROOT: &str = "root";
 
-/// User root needs role root (A2); if that is all that is missing, it is made and granted.
+/// If user root lacks role root, creates and grants the role, then retries.
 pub(super) async fn enable(mut invocation: Invocation<'_>) -> Result<(), Exit> {
     invocation.no_args("auth enable command does not accept any arguments")?;
     let deadline = invocation.deadline();

@@ -1,5 +1,5 @@
-//! `completion bash`: a script that completes the commands and flags of the tool's own tables, for a real
-//! bash. Left out: those for other shells.
+//! `completion bash`: generates a completion script for real bash from the command tables. Left
+//! out: other shells.
 
 use std::fmt::Write;
 
@@ -55,7 +55,7 @@ fn names(root: &'static Command, invocation: &Invocation<'_>) -> String {
     format!("            {}", names.join(" | "))
 }
 
-/// What can follow each command.
+/// Appends a `case` arm with the completions of each command.
 fn add_cases(text: &mut String, path: &mut Path, invocation: &Invocation<'_>) {
     let profile = invocation.profile();
     let children: Vec<&'static Command> = leaf(path).children_in(profile).collect();

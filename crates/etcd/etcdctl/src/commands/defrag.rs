@@ -22,7 +22,7 @@ pub(super) async fn run(mut invocation: Invocation<'_>) -> Result<(), Exit> {
             invocation.stderr(format!("{hint} The --data-dir is going to be {end}.\n\n"));
         }
         offline(&invocation, &data_dir).await?;
-        // 3.5.1 goes on as if there had been no directory; its later patches do not.
+        // 3.5.1 goes on to defragment the endpoints too; later patch releases do not.
         if invocation.profile() != Profile::V3_5 {
             return Ok(());
         }
@@ -35,7 +35,7 @@ pub(super) async fn run(mut invocation: Invocation<'_>) -> Result<(), Exit> {
     if failed { Err(Exit::silent(1)) } else { Ok(()) }
 }
 
-/// Whether the member behind an endpoint has done it; a line says so either way.
+/// Defragments one endpoint, prints the result and returns whether it succeeded.
 pub(super) async fn one(invocation: &Invocation<'_>, client: &Client<'_>, endpoint: &str) -> bool {
     let started_us = invocation.system.now_us();
     let reply = client.defragment(invocation.deadline(), endpoint).await;
@@ -62,7 +62,7 @@ pub(super) async fn one(invocation: &Invocation<'_>, client: &Client<'_>, endpoi
     reply.is_ok()
 }
 
-/// Writes the database of a data directory anew, without free pages.
+/// Rewrites the database of a data directory without its free pages.
 pub(crate) async fn offline(invocation: &Invocation<'_>, data_dir: &str) -> Result<(), Exit> {
     let path = data_dir::db(data_dir);
     let told = |why: String| format!("Failed to defragment etcd data[{data_dir}] ({why})");
@@ -119,7 +119,7 @@ pub(super) fn cannot_open(invocation: &Invocation<'_>, path: &str, why: &str) ->
     }
 }
 
-/// What the backend says from 3.5 on; 3.4's has no logger here.
+/// The backend's log lines from 3.5 on. In 3.4 it has no logger here.
 struct Log<'i> {
     invocation: &'i Invocation<'i>,
     path: &'i str,

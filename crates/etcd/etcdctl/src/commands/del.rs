@@ -10,7 +10,7 @@ use crate::printers::Reply;
 use crate::process::Invocation;
 use golang::quote::quote;
 
-/// How long 3.6 lets one think.
+/// The delay after the warning about a range delete.
 const PAUSE_US: u64 = 2_000_000;
 
 pub(super) async fn plan(invocation: &Invocation<'_>) -> Result<Plan, Exit> {
@@ -20,8 +20,7 @@ pub(super) async fn plan(invocation: &Invocation<'_>) -> Result<Plan, Exit> {
     Ok(Plan::change(method::kv::DELETE_RANGE, &request, show))
 }
 
-/// 3.6 asks for `--range` before it takes an END, in lines of `txn` too, and gives two seconds to think it
-/// over.
+/// From 3.6 on, an END without `--range` causes a warning and a two-second delay, also in `txn`.
 pub(super) async fn warn(invocation: &Invocation<'_>) {
     if invocation.profile() < Profile::V3_6 || invocation.flags.bool("range") {
         return;

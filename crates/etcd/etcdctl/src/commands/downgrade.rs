@@ -1,4 +1,4 @@
-//! `etcdctl downgrade validate|enable|cancel` of 3.6 (section 17 of etcd-semantics).
+//! `etcdctl downgrade validate|enable|cancel`, from 3.6 on.
 
 use proto::etcdserverpb::downgrade_request::DowngradeAction;
 use proto::etcdserverpb::{DowngradeRequest, DowngradeResponse};

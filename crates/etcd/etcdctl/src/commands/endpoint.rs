@@ -16,7 +16,7 @@ use crate::system::LocalFuture;
 use crate::task;
 use golang::duration::format_ns;
 
-/// Any key does: what counts is that a linearizable read comes back.
+/// Any key will do: the check is that a linearizable read succeeds.
 const HEALTH_KEY: &[u8] = b"health";
 
 /// Asks all endpoints at once; they are listed as their answers come in.
@@ -55,7 +55,7 @@ async fn probe(invocation: &Invocation<'_>, endpoint: String, config: &Config) -
         client.call(deadline, method::kv::RANGE, &request, Retry::Repeatable).await;
     let took_ns = (system.now_us() - started_us).saturating_mul(1_000);
     let took = format_ns(i64::try_from(took_ns).unwrap_or(i64::MAX));
-    // A refusal for lack of rights came through consensus, so it proves health as well.
+    // A permission error went through consensus, so it also proves health.
     let failure = result.err().filter(|why| !why.is(&error::permission_denied()));
     let error = match failure {
         Some(why) => why.to_string(),
@@ -65,7 +65,7 @@ async fn probe(invocation: &Invocation<'_>, endpoint: String, config: &Config) -
     Health { endpoint, healthy: error.is_empty(), took, error }
 }
 
-/// From 3.5 on an alarm is a disease: which ones there are.
+/// Describes the active alarms, which make an endpoint unhealthy from 3.5 on.
 async fn alarms(client: &Client<'_>, deadline: Deadline) -> String {
     let all = AlarmMember::default();
     let Ok(reply) = alarm::call(client, deadline, AlarmAction::Get, all).await else {

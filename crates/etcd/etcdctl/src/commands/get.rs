@@ -30,8 +30,8 @@ pub(super) fn plan(invocation: &Invocation<'_>) -> Result<Plan, Exit> {
     Ok(Plan::read(method::kv::RANGE, &request, show))
 }
 
-/// `--stream` of 3.7 asks for the same keys in pieces, which nobody sees; the server refuses what it
-/// could answer only when it has them all.
+/// In 3.7, `--stream` fetches the same keys in chunks, with identical output. The server rejects
+/// options that need the whole result at once.
 fn check_stream(invocation: &Invocation<'_>, request: &RangeRequest) -> Result<(), Exit> {
     if invocation.profile() < Profile::V3_7 || !invocation.flags.bool("stream") {
         return Ok(());
@@ -87,7 +87,7 @@ pub(super) fn request(invocation: &Invocation<'_>) -> Result<RangeRequest, Exit>
         key,
         range_end,
         limit: flags.int("limit"),
-        // A negative revision is no revision.
+        // A negative revision means the current one.
         revision: flags.int("rev").max(0),
         sort_order: sort_order.into(),
         sort_target: sort_target.into(),

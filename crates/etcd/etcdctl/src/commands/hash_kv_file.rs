@@ -1,4 +1,4 @@
-//! `etcdutl hashkv FILE` of 3.6: what a member with this database would answer to HashKV.
+//! `etcdutl hashkv FILE` (from 3.6 on): computes HashKV from a database file.
 
 use crate::data_dir;
 use crate::exit::Exit;

@@ -1,8 +1,8 @@
-//! The words of a line that a command reads itself (`argify` in `ctlv3/command/util.go`), and the
-//! compares of `txn`, which Go scans.
+//! Splits interactive input into words (`argify` in `ctlv3/command/util.go`) and scans the compares
+//! of `txn`.
 //!
-//! Releases before March 2026 take a word in single quotes for as long as the line has words, and break
-//! where it is shorter (etcd pull request 21307); so do the profiles before 3.6 here.
+//! Releases before March 2026 slice a single-quoted word by the line's word count instead of its
+//! length, and panic if it is too short (etcd pull request 21307). Profiles before 3.6 do the same.
 
 use proto::Profile;
 
@@ -11,7 +11,7 @@ use crate::exit::Exit;
 use crate::process::Invocation;
 use golang::quote::unquote;
 
-/// The words that the release in use takes from a line.
+/// Splits a line into words as the current release does.
 pub(crate) fn read(invocation: &Invocation<'_>, line: &str) -> Result<Vec<String>, Exit> {
     let words = split(line);
     let read = |word: &&str| {
@@ -23,7 +23,7 @@ pub(crate) fn read(invocation: &Invocation<'_>, line: &str) -> Result<Vec<String
     words.iter().map(read).collect()
 }
 
-/// What Go's `word[1:count-1]` gives, or why it cannot.
+/// The result of Go's `word[1:count-1]`, or its panic message.
 fn cut(word: &str, count: usize) -> Result<String, String> {
     let (end, length) = (count - 1, word.len());
     let out_of_range = |range| format!("runtime error: slice bounds out of range {range}");
@@ -47,8 +47,8 @@ fn unquoted(word: &str) -> Option<String> {
     }
 }
 
-/// Bare words, and those in `'single'` and in Go's `"double"` quotes, which they keep. A quote that is
-/// never closed is passed over.
+/// Splits into bare, `'single'`-quoted and Go `"double"`-quoted words, keeping the quotes. An
+/// unclosed quote is skipped.
 fn split(line: &str) -> Vec<&str> {
     let mut words = Vec::new();
     let mut rest = line;
@@ -83,7 +83,7 @@ fn closing_quote(text: &str) -> Option<usize> {
     None
 }
 
-/// What Go's `Sscanf` with `"%q) %s %q"` finds: as much as fits.
+/// The fields that Go's `Sscanf` with `"%q) %s %q"` reads before the first mismatch.
 #[derive(Debug, Default, PartialEq)]
 pub(crate) struct Scanned {
     pub(crate) key: Vec<u8>,

@@ -53,8 +53,8 @@ async fn hold(
     }
 }
 
-/// Runs a command while the lock is held. Its failure is the tool's (Y4); from 3.5 on also its
-/// status.
+/// Runs a command while holding the lock. If it fails, so does etcdctl, from 3.5 on with the same
+/// exit status.
 async fn execute(
     invocation: &Invocation<'_>,
     mutex: &Mutex<'_, '_, '_>,
@@ -79,7 +79,7 @@ async fn execute(
     Err(Exit::with(code, line))
 }
 
-/// What Go says of a program that did not end well.
+/// Go's error text for a program that failed.
 pub(super) fn failure(ended: &Ended) -> Option<String> {
     const SIGNALS: [(i32, &str); 8] = [
         (1, "hangup"),

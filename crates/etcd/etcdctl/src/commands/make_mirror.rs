@@ -19,7 +19,7 @@ use crate::exit::Exit;
 use crate::process::Invocation;
 use crate::task;
 
-/// How often it tells how much it has copied.
+/// The interval at which the number of copied keys is printed.
 const TELL_EVERY_US: u64 = 30_000_000;
 
 pub(super) async fn run(mut invocation: Invocation<'_>) -> Result<(), Exit> {
@@ -31,11 +31,11 @@ pub(super) async fn run(mut invocation: Invocation<'_>) -> Result<(), Exit> {
     let telling = mirror.tell(&invocation);
     let copying = mirror.copy(&client, invocation.flags.int("rev"));
     task::beside(&client.stir, Box::pin(telling), Box::pin(copying)).await.map_err(Exit::error)?;
-    // A watch that ends in silence is no error to Go: it prints that there was none.
+    // If the watch ends without an error, the real tool prints Go's nil error.
     Err(Exit::error("<nil>"))
 }
 
-/// The other cluster, with what the `--dest-` flags say of it.
+/// The destination's client configuration, from the `--dest-` flags.
 async fn destination(invocation: &Invocation<'_>, endpoint: String) -> Result<Config, Exit> {
     let flags = &invocation.flags;
     Ok(Config {
@@ -62,7 +62,7 @@ async fn login(invocation: &Invocation<'_>) -> Result<Option<Login>, Exit> {
     Ok(given.then(|| Login { name: name.to_string(), password }))
 }
 
-/// What is copied to where.
+/// The destination, key prefixes and progress of a mirror.
 struct Mirror<'a> {
     to: Client<'a>,
     prefix: String,
@@ -86,7 +86,7 @@ impl<'a> Mirror<'a> {
                 return Err(Exit::bad_args(line));
             }
         };
-        // Releases without the flag do not cut; zero never meets a length above zero.
+        // Releases without the flag get 0, which never splits a transaction.
         let max_ops = usize::try_from(flags.int("max-txn-ops")).unwrap_or(0);
         Ok(Mirror { to, prefix, to_prefix, max_ops, copied: Cell::new(0) })
     }
@@ -98,7 +98,7 @@ impl<'a> Mirror<'a> {
         }
     }
 
-    /// Copies for as long as nothing fails. From a given revision on the base is not copied.
+    /// Copies until an error occurs. With a start revision, the initial copy is skipped.
     async fn copy(&self, client: &Client<'_>, from_revision: i64) -> Result<(), ClientError> {
         let revision = from_revision.saturating_sub(1).max(0);
         let mut syncer = Syncer::new(client, Bytes::from(self.prefix.clone()), revision).await?;
@@ -161,12 +161,12 @@ impl<'a> Mirror<'a> {
         RequestOp { request: Some(request) }
     }
 
-    /// Leases stay behind.
+    /// Leases are not mirrored.
     fn put(&self, key: &[u8], value: Bytes) -> PutRequest {
         PutRequest { key: self.key(key), value, ..PutRequest::default() }
     }
 
-    /// The key's name there. All keys begin with the prefix, as they were asked for so.
+    /// The key's name at the destination. Every key starts with the requested prefix.
     fn key(&self, key: &[u8]) -> Bytes {
         let rest = key.strip_prefix(self.prefix.as_bytes()).unwrap_or(key);
         Bytes::from([self.to_prefix.as_bytes(), rest].concat())

@@ -30,7 +30,7 @@ pub(super) fn list(invocation: &Invocation<'_>) -> Result<Plan, Exit> {
     Ok(Plan::read(method::cluster::MEMBER_LIST, &request, show))
 }
 
-/// From 3.5 on the list comes through consensus.
+/// From 3.5 on, the member list is linearizable.
 fn list_request(profile: Profile) -> MemberListRequest {
     MemberListRequest { linearizable: profile > Profile::V3_4 }
 }

@@ -1,5 +1,5 @@
-//! `etcdctl migrate`: v2's keys of a data directory into its v3 database. What is written is made in
-//! `member`. Left out: `--transformer`, a program between the two that nothing here could run.
+//! `etcdctl migrate`: copies a data directory's v2 keys into its v3 database. Crate `member` does
+//! the conversion. Left out: `--transformer`, which needs an external program.
 
 use member::{Migrated, migrate};
 
@@ -28,7 +28,8 @@ pub(super) async fn run(invocation: Invocation<'_>) -> Result<(), Exit> {
     told.iter().for_each(|line| invocation.stdout(format!("{line}\n")));
     let path = data_dir::db(dir);
     data_dir::lock(&invocation, &path, "").await;
-    // Whoever held the lock has written what it had; the tree was read before, as by the real tool.
+    // Reread the database, which the lock's holder may have changed. Like the real tool, keep the
+    // v2 tree that was read earlier.
     if let Some(held) = found.iter_mut().find(|file| file.path == "member/snap/db") {
         held.bytes = files.read_file(&path).map_err(Exit::error)?.into();
     }

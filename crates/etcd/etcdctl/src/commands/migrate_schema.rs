@@ -1,8 +1,8 @@
-//! `etcdutl migrate` of 3.6: writes down which release is to read a data directory
-//! (`etcdutl/migrate_command.go`, `storage/schema`). 3.6 tells itself by one field of the database, 3.5
-//! by its absence.
+//! `etcdutl migrate` of 3.6: sets the storage version of a data directory
+//! (`etcdutl/migrate_command.go`, `storage/schema`). 3.6 is marked by one field in the database,
+//! 3.5 by its absence.
 //!
-//! Left out: looking through the log for entries that an older release could not read. The lab's log has
+//! Left out: scanning the WAL for entries that an older release could not read. The lab writes
 //! none.
 
 use member::Schema;

@@ -37,7 +37,7 @@ use crate::exit::Exit;
 use crate::process::Invocation;
 use plan::Plan;
 
-/// What a command of the tree does.
+/// The action of a command in the tree.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Run {
     /// Holds subcommands; alone it prints its help.
@@ -92,7 +92,7 @@ pub(crate) enum Run {
     RoleGrant,
     RoleList,
     RoleRevoke,
-    /// `etcdutl snapshot save`, which only says where else to do that.
+    /// `etcdutl snapshot save`, which only points to etcdctl.
     SaveElsewhere,
     SnapshotRestore,
     SnapshotSave,
@@ -146,7 +146,7 @@ pub(crate) async fn run(invocation: Invocation<'_>) -> Result<(), Exit> {
     }
 }
 
-/// The commands that are one call.
+/// The plan for a command that makes a single call.
 async fn plan(invocation: &Invocation<'_>) -> Result<Option<Plan>, Exit> {
     let plan = match invocation.run {
         Run::AlarmList => alarm::list(invocation),

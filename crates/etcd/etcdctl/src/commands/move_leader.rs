@@ -13,7 +13,7 @@ pub(super) async fn run(mut invocation: Invocation<'_>) -> Result<(), Exit> {
     let target = invocation.only_arg("move-leader command needs 1 argument")?;
     let target_id = parse_uint(target, 16).map_err(Exit::bad_args)?;
     let (config, display) = invocation.config_and_display().await?;
-    // Made for its errors: the tool connects to all endpoints first.
+    // The real tool first connects to all endpoints, which can fail.
     Client::new(invocation.system, config.clone()).await?;
     let deadline = invocation.deadline();
     for endpoint in &config.endpoints {

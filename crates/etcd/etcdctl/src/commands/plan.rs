@@ -1,5 +1,5 @@
-//! A command that is one call: what to ask, how long to wait, what becomes of the answer. Most are; a
-//! description instead of a function each keeps them small.
+//! Describes a single-call command by its request, timeout and output. Most commands are of this
+//! kind, and sharing one implementation keeps them small.
 
 use bytes::Bytes;
 use prost::Message;
@@ -17,7 +17,7 @@ pub(super) enum Wait {
     Limited,
     /// The same, counted from the call.
     LimitedLate,
-    /// As long as it takes.
+    /// No timeout.
     Forever,
 }
 
@@ -65,7 +65,8 @@ impl Plan {
         Plan { retry: Retry::Never, ..Plan::read(method, request, show) }
     }
 
-    /// A change of users or roles: only the header comes back, and `text` is said then.
+    /// A change of users or roles. The response has only a header, and `text` is printed on
+    /// success.
     pub(super) fn simple(method: &'static str, request: &impl Message, text: String) -> Self {
         let show = |answer: &mut Answer<'_, '_>| {
             let header = answer.read::<AuthEnableResponse>()?.header;
@@ -78,7 +79,7 @@ impl Plan {
         Plan { wait, ..self }
     }
 
-    /// How a failure is told, if not as an error with status 1.
+    /// Overrides how a failure is reported. The default is an error with status 1.
     pub(super) fn failed(self, failed: fn(ClientError) -> Exit) -> Self {
         Plan { failed, ..self }
     }

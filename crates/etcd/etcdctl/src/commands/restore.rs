@@ -1,4 +1,4 @@
-//! `etcdctl snapshot restore`: the flags and the files; what goes into them is made in `member`.
+//! `etcdctl snapshot restore`: flags and file handling. Crate `member` builds the files' contents.
 
 use bytes::Bytes;
 use member::{PeerConfig, Restore, Restored, restore, saved_db, without_sum};
@@ -36,13 +36,13 @@ pub(super) fn run(invocation: &Invocation<'_>) -> Result<(), Exit> {
     Ok(())
 }
 
-/// Where the directory goes.
+/// The target directories.
 struct Places {
     data_dir: String,
     wal_dir: String,
 }
 
-/// Whose directory it is to be, and where: all that is looked at before anything is written.
+/// Validates the flags and target directories before anything is written.
 fn prepare(invocation: &Invocation<'_>) -> Result<(Places, Restore), String> {
     let flags = read_flags(invocation)?;
     flags.verify()?;
@@ -56,13 +56,13 @@ fn prepare(invocation: &Invocation<'_>) -> Result<(Places, Restore), String> {
     Ok((places, flags))
 }
 
-/// The database of the saved file. Its copy comes first and stays where it turns out to be no good: the
-/// next try needs another directory.
+/// Copies the snapshot into the data directory and returns its database. The copy remains even if
+/// it is invalid, so a retry needs another directory.
 fn copy(invocation: &Invocation<'_>, path: &str, places: &Places) -> Result<Bytes, String> {
     let files = invocation.system.files();
     let file = files.read_file(path)?;
     if file.len() < 32 {
-        // Where it looks for the sum there is nothing.
+        // The file is too short to hold the checksum.
         return Err(format!("seek {path}: invalid argument"));
     }
     let file = file.into();
@@ -99,7 +99,7 @@ fn read_flags(invocation: &Invocation<'_>) -> Result<Restore, String> {
 }
 
 impl Places {
-    /// Nothing may be there; from 3.5 on an empty folder is nothing.
+    /// The directories must not exist. From 3.5 on, an empty data directory is accepted.
     fn are_free(&self, files: &dyn Files, profile: Profile) -> Result<(), String> {
         let dir = &self.data_dir;
         match files.stat(dir) {

@@ -37,7 +37,7 @@ pub(super) fn get(invocation: &Invocation<'_>) -> Result<Plan, Exit> {
     Ok(Plan::read(auth::ROLE_GET, &request, show).wait(Wait::Forever))
 }
 
-/// What a role may do.
+/// Fetches a role's permissions.
 pub(super) async fn permissions(
     client: &Client<'_>,
     role: &str,
@@ -90,7 +90,7 @@ pub(super) fn revoke(invocation: &Invocation<'_>) -> Result<Plan, Exit> {
     Ok(Plan::simple(auth::ROLE_REVOKE_PERMISSION, &request, text))
 }
 
-/// Start and end of a permission. An empty key means the smallest one, for the server takes none.
+/// A permission's key range. An empty key becomes the smallest key, since the server rejects it.
 fn range(
     invocation: &Invocation<'_>,
     key: &str,

@@ -1,6 +1,6 @@
 //! `etcdctl snapshot save` and `status` (`clientv3/snapshot`, `ctlv3/command/snapshot_command.go`).
 //!
-//! What the libraries log goes to standard error, as theirs does. `restore` is beside this.
+//! Library log lines go to standard error, as upstream. `restore` is in `restore.rs`.
 
 use bolt::Db;
 use bytes::Bytes;
@@ -16,7 +16,7 @@ use golang::json::string;
 use golang::time::{iso8601_ms, iso8601_us, seconds};
 use golang::zap::{Fields, json_line};
 
-/// Length of a file's sum behind its whole sectors.
+/// The length of the checksum that follows the file's whole sectors.
 const SUM_BYTES: u64 = 32;
 
 pub(super) async fn save(mut invocation: Invocation<'_>) -> Result<(), Exit> {
@@ -40,13 +40,13 @@ pub(super) async fn save(mut invocation: Invocation<'_>) -> Result<(), Exit> {
     let log = Log::of(&invocation);
     log.tool([119, 68, 83, 83], "created temporary db file", &[("path", string(&part))]);
     let started_us = invocation.system.now_us();
-    // Since 3.4 it waits as long as it takes, unless told otherwise.
+    // Since 3.4 there is no timeout unless `--command-timeout` is given.
     let is_limited =
         invocation.profile() == Profile::V3_3 || invocation.flags.changed("command-timeout");
     let deadline = if is_limited { invocation.deadline() } else { Deadline::NEVER };
     let (fetched, version) = match client.snapshot(deadline).await {
         Ok(Saved { file, version }) => (Ok(file), version),
-        // 3.6 forgets to make etcd's error of the status.
+        // 3.6 does not convert the gRPC status to an etcd error.
         Err(ClientError::Status(status)) if invocation.profile() >= Profile::V3_6 => {
             (Err(status.to_string()), String::new())
         }
@@ -92,7 +92,7 @@ pub(super) fn status(invocation: &Invocation<'_>) -> Result<(), Exit> {
         Exit::error(format!("snapshot file integrity check failed. 1 errors found.\n{why}"))
     })?;
     if invocation.profile() >= Profile::V3_6 {
-        // N8: keys that live, and the version that the file says it is of.
+        // Report the number of live keys and the file's storage version.
         status.total_key = member::live_keys(&file).map_err(Exit::error)?;
         let schema = Schema::read(&file).map_err(Exit::error)?;
         status.version = schema.storage_version().unwrap_or_default().to_string();
@@ -100,14 +100,14 @@ pub(super) fn status(invocation: &Invocation<'_>) -> Result<(), Exit> {
     display.show(invocation, &Reply::Snapshot(&status))
 }
 
-/// From 3.5 on another tool is meant for files.
+/// From 3.5 on, prints a notice to use etcdutl instead.
 pub(super) fn deprecated(invocation: &Invocation<'_>, command: &str) {
     if invocation.profile() >= Profile::V3_5 && invocation.tool == "etcdctl" {
         invocation.stderr(format!("Deprecated: Use `etcdutl snapshot {command}` instead.\n\n"));
     }
 }
 
-/// Where a line stands in the sources of 3.4, 3.5, 3.6 and 3.7.
+/// A log statement's line number in the sources of 3.4, 3.5, 3.6 and 3.7.
 pub(super) type Lines = [u32; 4];
 
 pub(super) fn of_release(profile: Profile, lines: Lines) -> u32 {
@@ -133,12 +133,12 @@ impl<'i> Log<'i> {
         self.invocation.profile() <= Profile::V3_4
     }
 
-    /// Its times are texts again.
+    /// Whether timestamps are ISO 8601 strings with microseconds.
     fn is_new(&self) -> bool {
         self.invocation.profile() >= Profile::V3_6
     }
 
-    /// A line of the snapshot library, which stands at another place in each release.
+    /// Logs a line of the snapshot library, with the release's source position.
     fn tool(&self, lines: Lines, message: &str, fields: Fields<'_>) {
         if self.invocation.profile() == Profile::V3_3 {
             // It has no logger yet.
@@ -168,7 +168,7 @@ impl<'i> Log<'i> {
         self.invocation.stderr(json_line("info", &time, (logger, &caller), message, &[]));
     }
 
-    /// A duration: seconds, or words for how long ago it began.
+    /// A duration: seconds up to 3.4, later a phrase such as "2 seconds ago".
     fn took(&self, us: u64) -> String {
         if self.is_old() {
             seconds(us)

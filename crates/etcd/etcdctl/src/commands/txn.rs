@@ -75,7 +75,7 @@ fn compare(invocation: &Invocation<'_>, line: &str) -> Result<Compare, Exit> {
         "c" | "create" => (CompareTarget::Create, Some(TargetUnion::CreateRevision(number(10)?))),
         "m" | "mod" => (CompareTarget::Mod, Some(TargetUnion::ModRevision(number(10)?))),
         "val" | "value" => (CompareTarget::Value, Some(TargetUnion::Value(value))),
-        // Late patches of 3.6 read the id; 3.7.4 has lost that again.
+        // Late 3.6 patch releases parse the lease ID; 3.7.4 does not.
         "lease" if invocation.profile() == Profile::V3_6 => {
             (CompareTarget::Lease, Some(TargetUnion::Lease(number(16)?)))
         }
@@ -89,7 +89,7 @@ fn compare(invocation: &Invocation<'_>, line: &str) -> Result<Compare, Exit> {
         "<" => CompareResult::Less,
         _ => return Err(panic(invocation, "Unknown result op")),
     };
-    // clientv3 wants a number for a lease, and the tool gives it the text.
+    // The real tool passes the lease as a string, and clientv3 panics.
     let Some(union) = union else { return Err(panic(invocation, "bad value")) };
     Ok(Compare {
         result: result.into(),

@@ -14,7 +14,7 @@ use crate::exit::Exit;
 use crate::printers::Reply;
 use crate::process::Invocation;
 
-/// `NAME:PASSWORD`, `NAME` with `--new-user-password` or `--no-password`, or a question.
+/// `NAME:PASSWORD`, `NAME` with `--new-user-password` or `--no-password`, or a password prompt.
 pub(super) async fn add(invocation: &Invocation<'_>) -> Result<Plan, Exit> {
     let given = invocation.only_arg("user add command requires user name as its argument")?;
     let flags = &invocation.flags;

@@ -1,4 +1,4 @@
-//! What etcdutl does with data directories: `backup`, `defrag`, and the hint in place of `snapshot save`.
+//! etcdutl's `backup` and `defrag`, and the hint that replaces `snapshot save`.
 
 use super::defrag;
 use crate::exit::Exit;

@@ -17,7 +17,7 @@ use crate::system::LocalFuture;
 use crate::task;
 use golang::quote::quote;
 
-/// Where the key may stand instead of the command line.
+/// Environment variables that can supply the key and range end.
 pub(crate) const KEY_VARIABLE: &str = "ETCDCTL_WATCH_KEY";
 pub(crate) const END_VARIABLE: &str = "ETCDCTL_WATCH_RANGE_END";
 
@@ -55,7 +55,7 @@ fn request(keys: &[String], options: Options) -> Result<WatchCreateRequest, &'st
     let (key, range_end) = match keys {
         [_, _] if prefix => return Err("`range_end` and `--prefix` are mutually exclusive"),
         [_, end] => (key, Bytes::from(end.clone())),
-        // More words than two are as good as one.
+        // More than two arguments are treated like one.
         _ if prefix => with_prefix(key),
         _ => (key, Bytes::new()),
     };
@@ -69,7 +69,7 @@ fn request(keys: &[String], options: Options) -> Result<WatchCreateRequest, &'st
     })
 }
 
-/// Shows what a watch delivers, until it is over.
+/// Prints a watch's responses until it ends.
 async fn follow(
     invocation: &Invocation<'_>,
     display: &Display,
@@ -161,7 +161,7 @@ async fn interactive(mut invocation: Invocation<'_>, env: &[String]) -> Result<(
     task::with_crew(&client.stir, &crew, reading).await
 }
 
-/// The next whole line, without its newline; what the input ends with is none.
+/// The next line without its newline. An unterminated last line counts as end of input.
 pub(super) async fn next_line(invocation: &Invocation<'_>) -> Option<String> {
     let line = invocation.system.read_line().await?;
     let line = line.strip_suffix(b"\n")?;

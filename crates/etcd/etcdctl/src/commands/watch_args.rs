@@ -1,5 +1,5 @@
-//! What the words of `watch` mean (`parseWatchArgs` in `ctlv3/command/watch_command.go`): keys, from
-//! the line or from the environment, and after `--` a command.
+//! Parses the arguments of `watch` (`parseWatchArgs` in `ctlv3/command/watch_command.go`): keys
+//! from the command line or the environment, and a command after `--`.
 
 use proto::Profile;
 
@@ -10,10 +10,10 @@ const BAD_NUMBER: &str = "bad number of arguments";
 const BOTH_KEYS: &str = "bad number of arguments (found conflicting environment key)";
 const NO_COMMAND: &str = "bad number of arguments (found separator --, but no commands)";
 
-/// A watch as it was asked for.
+/// The parsed arguments of a watch.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Wanted {
-    /// Key and end; what comes after them does not matter.
+    /// The key and range end. Further words are ignored.
     pub keys: Vec<String>,
     /// The command for each event.
     pub command: Option<Vec<String>>,
@@ -60,7 +60,7 @@ pub fn from_command_line(
     Ok(wanted(env, keys, command))
 }
 
-/// The words of a line of `watch -i`, with flags of its own. The error is the tool's text.
+/// Parses a line of `watch -i`, including its flags. The error is the tool's message.
 pub fn from_line(
     line: &[String],
     env: &[String],
@@ -83,7 +83,7 @@ pub fn from_line(
     Ok((wanted(env, &keys, command), Options::of(&flags)))
 }
 
-/// What stands before `--` and what after it.
+/// Splits the words at `--`.
 fn split(words: &[String]) -> Result<(&[String], Option<&[String]>), String> {
     let Some(at) = words.iter().position(|word| word == "--") else { return Ok((words, None)) };
     match &words[at + 1..] {

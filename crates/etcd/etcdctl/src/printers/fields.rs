@@ -1,5 +1,5 @@
-//! `-w fields`: one `"Name" : value` per line, strings quoted as in Go. It lacks users, changes of the
-//! membership and what came later.
+//! `-w fields`: one `"Name" : value` per line, with Go-quoted strings. As upstream, it does not
+//! support users, membership changes or newer replies.
 
 use std::fmt::{Display, Write};
 
@@ -240,7 +240,7 @@ impl Fields {
             self.line("IsLearner", status.is_learner);
         }
         self.line("RaftIndex", status.raft_index);
-        // The header has told it.
+        // From 3.6 on the term appears only in the header.
         if profile < Profile::V3_6 {
             self.line("RaftTerm", status.raft_term);
         }

@@ -156,7 +156,7 @@ fn inner(display: &Display, txn: &TxnResponse) -> Vec<String> {
     super::replies(txn).map(named).collect()
 }
 
-/// From 3.7 on whatever tells members has their ids as text with `--hex`.
+/// From 3.7 on, `--hex` prints IDs as hex strings in every reply that lists members.
 fn hex_membership(
     head: Option<ResponseHeader>,
     added: Option<&Member>,
@@ -186,12 +186,12 @@ fn hex_membership(
         .end()
 }
 
-/// A member list with `--hex` is written by hand in 3.5, which has a capital S and a term that is
-/// hexadecimal too, and in 3.6.
+/// 3.5 and 3.6 build the JSON of `member list --hex` by hand. 3.5 writes `clientURLS` and a
+/// hexadecimal term.
 fn hex_members(profile: Profile, list: &MemberListResponse) -> String {
     let head = list.header.unwrap_or_default();
     let old = profile < Profile::V3_6;
-    // What is empty did not travel.
+    // An empty list is nil after protobuf decoding.
     let urls = |urls: &[String]| match urls {
         [] => "null".to_string(),
         urls => array(strings(urls)),

@@ -1,4 +1,4 @@
-//! What a reply looks like under each `-w` (`ctlv3/command/printer*.go`).
+//! Prints replies in each `-w` format (`ctlv3/command/printer*.go`).
 
 mod fields;
 mod json;
@@ -59,7 +59,7 @@ pub(crate) struct Health {
     pub(crate) error: String,
 }
 
-/// A reply of which only the header came: what the simple format says, and who else prints it.
+/// A header-only reply: its text in the simple format, and which other formats support it.
 #[derive(Clone, Debug)]
 pub(crate) struct Done {
     pub(crate) header: Option<ResponseHeader>,
@@ -151,7 +151,8 @@ impl Display {
         Some(Display { format, hex, value_only: false, profile })
     }
 
-    /// Prints a reply. A format that lacks it is exit 4; the call has happened all the same.
+    /// Prints a reply. If the format does not support it, exits with 4, although the call has been
+    /// made.
     pub(crate) fn show(&self, invocation: &Invocation<'_>, reply: &Reply<'_>) -> Result<(), Exit> {
         if let (Format::Simple, Reply::Health(list)) = (self.format, reply) {
             for health in *list {

@@ -1,13 +1,12 @@
-//! `-w protobuf`: the reply as it came over the wire, without a newline. Replies that the tool made
-//! up itself, about several endpoints, have no such form; nor have clientv3's own structs about
-//! leases, which fail in words of their own.
+//! `-w protobuf`: the reply's wire bytes, without a newline. Replies that the tool assembles from
+//! several endpoints are unsupported. So are clientv3's lease structs, with a different error.
 
 use prost::Message;
 use proto::etcdserverpb::{AuthEnableResponse, ResponseHeader, WatchResponse};
 
 use super::Reply;
 
-/// The bytes or the error's text; `None` where the format as such is what is lacking.
+/// The bytes or an error message; `None` if the format does not support this reply.
 pub(super) fn print(reply: &Reply<'_>) -> Option<Result<Vec<u8>, String>> {
     Some(Ok(match reply {
         Reply::Get(get) => get.encode_to_vec(),

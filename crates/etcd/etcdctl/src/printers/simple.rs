@@ -1,4 +1,4 @@
-//! `-w simple`: what people read, one line per item.
+//! `-w simple`: the human-readable default, one line per item.
 
 use proto::Profile;
 use proto::authpb::Permission;
@@ -67,7 +67,7 @@ pub(super) fn print(display: &Display, reply: &Reply<'_>) -> Vec<u8> {
         Reply::RoleGet(name, role) => {
             text.extend(format!("Role {name}\n").into_bytes());
             let kinds = [("KV Read:\n", Type::Read), ("KV Write:\n", Type::Write)];
-            // Role root may do everything; 3.5 says so.
+            // From 3.5 on, role root is shown with full access.
             let root = *name == "root" && role.perm.is_empty() && display.profile > Profile::V3_4;
             for (heading, kind) in kinds {
                 text.extend(heading.as_bytes());
@@ -83,7 +83,7 @@ pub(super) fn print(display: &Display, reply: &Reply<'_>) -> Vec<u8> {
             text.extend(line.into_bytes());
         }
         Reply::Done(done) => text.extend(done.text.as_bytes()),
-        // Goes line by line to different streams.
+        // Printed by `health`, because its lines go to different streams.
         Reply::Health(_) => {}
         Reply::Members(members) => rows(&mut text, &table::members(display.profile, members)),
         Reply::Status(list) => rows(&mut text, &table::status(display.profile, list)),

@@ -31,7 +31,7 @@ const STATUS: [(&str, Profile); 16] = [
 ];
 
 pub(super) fn print(profile: Profile, reply: &Reply<'_>) -> Option<String> {
-    // What a release does not have yet stands at the end, but for the state of endpoints.
+    // Except in `endpoint status`, the column that older releases lack is the last.
     let until = |headings: &[&'static str], since: Profile| -> Vec<&'static str> {
         let count = headings.len() - usize::from(profile < since);
         headings[..count].to_vec()

@@ -1,6 +1,6 @@
-//! `etcdctl backup`: copies a data directory under a new identity. What the copy holds is made in
-//! `member`; here are the folders, and the log lines: capnslog's in 3.4, zap's in 3.5, whose stack traces
-//! are left out.
+//! `etcdctl backup`: copies a data directory under a new identity. Crate `member` builds the copy's
+//! contents. This module handles the directories and the log lines (capnslog in 3.4, zap in 3.5,
+//! without stack traces).
 
 use member::backup;
 use proto::Profile;
@@ -11,7 +11,7 @@ use crate::files::Files;
 use crate::system::System;
 use golang::time::{capnslog, iso8601_ms};
 
-/// Where a directory is and where its copy goes; empty logs' folders are those inside.
+/// The source and destination directories. An empty WAL directory means the default `member/wal`.
 pub(crate) struct Folders<'f> {
     pub(crate) data_dir: &'f str,
     pub(crate) wal_dir: &'f str,
@@ -31,7 +31,7 @@ pub(super) fn run(context: &Context<'_>) -> Outcome {
     copy(context.system, &folders, context.local.bool("with-v3")).map_err(|()| 1)
 }
 
-/// Makes the copy and says so on standard error; why it could not is the last thing said.
+/// Makes the backup, logging to standard error. On failure, the last line gives the reason.
 pub(crate) fn copy(system: &dyn System, folders: &Folders<'_>, with_v3: bool) -> Result<(), ()> {
     make(system, folders, with_v3).map_err(|why| tell(system, "fatal", &why))
 }

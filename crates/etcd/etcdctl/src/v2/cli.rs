@@ -1,17 +1,17 @@
-//! Words as urfave/cli v1 reads them: Go's own flag package (one or two dashes, `-x=v`), with flags
-//! after the arguments moved to the front first.
+//! Argument parsing like urfave/cli v1: Go's `flag` package (one or two dashes, `-x=v`), after
+//! moving flags in front of the arguments.
 //!
-//! The two releases carry two versions of that library, which differ in how they move flags: from
-//! 1.22.5 on (3.4.23's) a flag without `=` takes whatever is no flag of the command, and a `--` is
-//! moved before the arguments; 1.22.4 (3.5.1's) leaves words with a dash alone and `--` in its place.
-//! Left out: variables as defaults, completion, and nested slices, which etcdctl does not use.
+//! The library versions reorder differently. From 1.22.5 on (etcd 3.4.23), a flag without `=` takes
+//! any word that is not one of the command's flags, and `--` is moved before the arguments. 1.22.4
+//! (etcd 3.5.1) leaves words with a dash, and `--`, in place. Left out: defaults from variables,
+//! completion and nested slices, which etcdctl does not use.
 
 use proto::Profile;
 
 use golang::number::{parse_bool, parse_int};
 use golang::{duration, quote::quote};
 
-/// What a flag takes.
+/// The type of a flag's value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
     Bool,
@@ -29,7 +29,7 @@ pub(super) struct Flag {
     /// A second name, or nothing.
     pub(super) alias: &'static str,
     pub(super) kind: Kind,
-    /// The value without the flag, as somebody would type it.
+    /// The default value, in command-line form.
     pub(super) default: &'static str,
     pub(super) usage: &'static str,
 }
@@ -38,14 +38,14 @@ pub(super) struct Flag {
 pub(super) const HELP: Flag =
     Flag { name: "help", alias: "h", kind: Kind::Bool, default: "", usage: "show this help" };
 
-/// What a line said of some flags, and its other words.
+/// The parsed flags and remaining arguments.
 #[derive(Debug, Default)]
 pub(super) struct Parsed {
     flags: Vec<&'static Flag>,
-    /// Names as typed and values, all of which fit.
+    /// The flag names as typed, with their validated values.
     given: Vec<(String, String)>,
     pub(super) args: Vec<String>,
-    /// The first mistake that is not about one flag's two names.
+    /// The first parse error, other than `twice`.
     pub(super) error: Option<String>,
     /// A flag was given by both of its names.
     pub(super) twice: Option<String>,
@@ -243,7 +243,7 @@ mod tests {
     }
 
     #[test]
-    fn mistakes_have_go_s_texts() {
+    fn parse_errors_have_gos_messages() {
         let v3_5 = "invalid value \"/k\" for flag -ttl: parse error";
         assert_eq!(parse("--ttl -5 /k", Profile::V3_5).error.as_deref(), Some(v3_5));
         for (line, error) in [

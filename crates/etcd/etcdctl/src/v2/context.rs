@@ -1,5 +1,5 @@
-//! What commands have in common (`ctlv2/command/util.go`, `error.go`): the client that flags and
-//! variables ask for, time limits, passwords, and how errors are shown.
+//! Shared support for v2 commands (`ctlv2/command/util.go`, `error.go`): client setup from flags
+//! and variables, timeouts, passwords and error output.
 
 use proto::Profile;
 use proto::base64::encode_padded;
@@ -12,10 +12,10 @@ use crate::process::not_yet;
 use crate::system::{LocalFuture, System};
 use golang::url::Url;
 
-/// How a command ends: well, or with an exit status (0 among them) when all has been said.
+/// A command's result. `Err` is an exit status, possibly 0, with any message already printed.
 pub(super) type Outcome<T = ()> = Result<T, i32>;
 
-/// The status of an answer that is an error.
+/// The exit status for a server error.
 pub(super) const SERVER_ERROR: i32 = 4;
 
 const DEFAULT_ENDPOINTS: &str = "http://127.0.0.1:2379,http://127.0.0.1:4001";
@@ -43,23 +43,23 @@ impl<'a> Context<'a> {
         self.system.print(true, text.as_bytes());
     }
 
-    /// Exit 1 after a line that is the error itself.
+    /// Prints the bare error and exits with 1.
     pub(super) fn plain<T>(&self, error: impl ToString) -> Outcome<T> {
         self.complain(&(error.to_string() + "\n"));
         Err(1)
     }
 
-    /// What was asked for, or exit 1 after a line that is the error itself.
+    /// Unwraps `result`, or prints the bare error and exits with 1.
     pub(super) fn plainly<T>(&self, result: Result<T, Failure>) -> Outcome<T> {
         result.or_else(|failure| self.plain(failure))
     }
 
-    /// What was asked for, or the status of an answer that is an error.
+    /// Unwraps `result`, or fails with [`SERVER_ERROR`].
     pub(super) fn served<T>(&self, result: Result<T, Failure>) -> Outcome<T> {
         result.or_else(|failure| self.fail(SERVER_ERROR, &failure))
     }
 
-    /// `handleError`: a line that begins with `Error:`, and what each endpoint said once more.
+    /// `handleError`: prints an `Error:` line, then repeats each endpoint's error.
     pub(super) fn fail<T>(&self, code: i32, failure: &Failure) -> Outcome<T> {
         self.complain(&format!("Error:  {failure}\n"));
         if let Some(detail) = failure.detail() {
@@ -99,11 +99,11 @@ impl<'a> Context<'a> {
                 match super::member::sync(&client, self.deadline_us()).await {
                     Ok(urls) if urls.is_empty() => return self.no_endpoints(&client),
                     Ok(urls) => {
-                        // A member that publishes what is no URL changes nothing.
+                        // If a member publishes an invalid URL, keep the current endpoints.
                         let _ignored = client.set_endpoints(urls);
                     }
                     Err(failure) if failure.is_connection() => return self.fail(2, &failure),
-                    // Whatever else is wrong shows in the command's own request.
+                    // Other errors surface in the command's own request.
                     Err(_) => {}
                 }
                 say("got endpoints(", ",", ") after sync");
@@ -200,7 +200,7 @@ impl<'a> Context<'a> {
     }
 }
 
-/// A URL without a scheme is one of HTTP, and its path is its host.
+/// Parses an endpoint. Without a scheme it uses HTTP, and its path is taken as the host.
 fn endpoint(text: &str) -> Result<Url, String> {
     let url = Url::parse(text)?;
     if !url.scheme.is_empty() {

@@ -15,7 +15,7 @@ const PAUSE_US: u64 = 10_000_000;
 const NOT_HEALTHY: i32 = 5;
 
 pub(super) async fn run(context: &Context<'_>) -> Outcome {
-    // The transport is made before the client, so a certificate that is not there is another error.
+    // The transport is created before the client, so a missing certificate gives a different error.
     let tls = match context.tls() {
         Ok(tls) => tls,
         Err(why) => return context.fail(SERVER_ERROR, &Failure::Other(why)),
@@ -57,7 +57,7 @@ async fn check(context: &Context<'_>, tls: &Tls) -> Outcome {
     }
 }
 
-/// Says how a member is; the first of its URLs that answers decides.
+/// Prints and returns a member's health, as reported by the first of its URLs that responds.
 async fn is_healthy(context: &Context<'_>, member: &Member, tls: &Tls) -> bool {
     let id = &member.id;
     for url in &member.client_urls {

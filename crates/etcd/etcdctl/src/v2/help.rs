@@ -8,7 +8,7 @@ use super::tree::{COMMANDS, Command, GLOBAL, Run, VERSION};
 /// Which of the library's three templates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Form {
-    /// Of the tool, or of a group that is asked by its own help command.
+    /// For the tool itself, or for a group's own help command.
     App,
     Group,
     Command,

@@ -1,9 +1,9 @@
-//! client/v2 beneath its APIs (`client/client.go`, `curl.go`): endpoints in a shuffled order, tried in
-//! turn from the one that answered last; a time limit for each answer and one for the whole; errors of
-//! all endpoints as one; basic auth; `--debug`'s curl lines.
+//! The HTTP layer of client/v2 (`client/client.go`, `curl.go`): shuffled endpoints, failover
+//! starting from the last that responded, per-request and total timeouts, aggregated errors, basic
+//! auth, and the curl lines of `--debug`.
 //!
-//! What differs: a connection that breaks is `EOF`, or `unexpected EOF` for a long poll, whichever way
-//! it broke, and every request has a TLS handshake of its own. Left out: redirects and proxies.
+//! Differences: any broken connection is `EOF` (`unexpected EOF` for a long poll), and every
+//! request does a TLS handshake. Left out: redirects and proxies.
 
 use std::cell::{Cell, RefCell};
 use std::fmt;
@@ -25,23 +25,23 @@ use golang::quote::quote;
 use golang::unmarshal::{Value, unmarshal};
 use golang::url::Url;
 
-/// A connection that ends where an answer should be.
+/// The error for a connection that closes before the response.
 const EOF: &str = "EOF";
 
-/// Why there is no answer.
+/// Why a request failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Failure {
     /// The limit of the whole command has passed.
     Deadline,
-    /// Nobody could be reached: what the dialler says.
+    /// A connection failure, with the dialler's message.
     Dial(String),
     Other(String),
-    /// What each endpoint said.
+    /// The error of each endpoint.
     Cluster(Vec<Failure>),
 }
 
 impl Failure {
-    /// Whether it says nothing but that there is no connection.
+    /// Whether it consists only of connection failures and timeouts.
     pub(super) fn is_connection(&self) -> bool {
         match self {
             Failure::Deadline | Failure::Dial(_) => true,
@@ -50,7 +50,7 @@ impl Failure {
         }
     }
 
-    /// What the tool adds to the error of a whole cluster.
+    /// The per-endpoint details that the tool prints after a cluster error.
     pub(super) fn detail(&self) -> Option<String> {
         let Failure::Cluster(failures) = self else { return None };
         Some(numbered(failures, ""))
@@ -75,7 +75,7 @@ fn numbered(failures: &[Failure], before: &str) -> String {
     failures.iter().enumerate().map(line).collect()
 }
 
-/// One request, wherever it goes.
+/// A request, independent of the endpoint.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Action {
     pub(super) method: &'static str,
@@ -87,7 +87,7 @@ pub(super) struct Action {
     pub(super) content_type: &'static str,
     /// A long poll has no time limit for its answer.
     pub(super) wait: bool,
-    /// Not tried again elsewhere, for it may have been done.
+    /// Never retried on another endpoint, because it may have taken effect.
     pub(super) one_shot: bool,
 }
 
@@ -134,7 +134,7 @@ impl<'a> Client<'a> {
         texts.join(gap)
     }
 
-    /// Takes other endpoints, unless they are the ones there are.
+    /// Replaces the endpoints, unless they are unchanged.
     pub(super) fn set_endpoints(&self, mut urls: Vec<String>) -> Result<(), Failure> {
         urls.sort();
         let mut current: Vec<String> = self.endpoints.borrow().iter().map(text).collect();
@@ -211,7 +211,7 @@ impl<'a> Client<'a> {
             None => Some(exchange(self.system, endpoint, &request, tls).await),
         };
         match done {
-            // The head of a long poll's answer is there already.
+            // A long poll has already received its response headers.
             Some(Err(Failure::Other(why))) if action.wait && why == EOF => {
                 Err(Failure::Other(format!("unexpected {EOF}")))
             }
@@ -282,7 +282,7 @@ pub(super) fn exchange<'c>(
             Ok(Ok(response)) => Ok(response),
             Err(CallError::Refused) => Err(Failure::Dial(endpoint::refusal(system, &host))),
             Err(CallError::ConnectionLost) => Err(Failure::Other(EOF.to_string())),
-            // Whoever answers so speaks no HTTP.
+            // The peer does not speak HTTP.
             Ok(Err(_)) | Err(CallError::Status(_)) => Err(Failure::Other(EOF.to_string())),
         }
     })
@@ -319,7 +319,7 @@ fn text(url: &Url) -> String {
     format!("{}://{}{}", url.scheme, url.host, url.path)
 }
 
-/// `rand.Perm`'s task with the session's chance.
+/// Shuffles like `rand.Perm`, using the session's seeded randomness.
 fn shuffled(system: &dyn System, mut endpoints: Vec<Url>) -> Vec<Url> {
     for last in (1..endpoints.len()).rev() {
         let other = system.random_u64() % (last as u64 + 1);

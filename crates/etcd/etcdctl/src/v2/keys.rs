@@ -1,5 +1,4 @@
-//! `/v2/keys` as client/v2 speaks it (`client/keys.go`): what each request looks like and what its
-//! answer means.
+//! The `/v2/keys` API of client/v2 (`client/keys.go`): builds requests and parses responses.
 
 use proto::http::{Response, header};
 
@@ -44,7 +43,7 @@ impl Node {
     }
 }
 
-/// An answer that is no error.
+/// A successful response.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Reply {
     pub(super) action: String,
@@ -54,7 +53,7 @@ pub(super) struct Reply {
     pub(super) index: u64,
 }
 
-/// What a write asks for beside its value.
+/// The conditions and options of a write.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Wanted<'a> {
     pub(super) dir: bool,
@@ -104,7 +103,7 @@ pub(super) fn write(
     ttl_s: i64,
     wanted: &Wanted<'_>,
 ) -> Action {
-    // Go counts the time in nanoseconds, which run over.
+    // Go counts in nanoseconds, which can overflow.
     let ttl_s = ttl_s.wrapping_mul(1_000_000_000) / 1_000_000_000;
     let ttl = ttl_s.to_string();
     let mut form = Vec::new();
@@ -115,7 +114,7 @@ pub(super) fn write(
     Action {
         body: Some(path::encode(&form)),
         content_type: "application/x-www-form-urlencoded",
-        // What makes a key is not to be done twice.
+        // A create must not be retried.
         one_shot: wanted.prev_exist == "false",
         ..keys(method, key, wanted.query())
     }
@@ -169,7 +168,7 @@ impl<'a, 'c> Watcher<'a, 'c> {
         loop {
             let action = wait(self.key, self.wait_index, self.recursive);
             let response = self.client.act(&action, None).await?;
-            // A member that stops ends its polls with nothing.
+            // A member that shuts down ends its long polls with an empty body.
             if response.body.is_empty() && matches!(response.status, 200 | 201) {
                 continue;
             }

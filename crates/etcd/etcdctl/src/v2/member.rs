@@ -117,7 +117,7 @@ pub(super) async fn update(context: &Context<'_>) -> Outcome {
     Ok(())
 }
 
-/// Adds a member or changes one; what is wrong with the URLs is found before anything is sent.
+/// Adds or updates a member. The URLs are validated before anything is sent.
 async fn change(
     client: &Client<'_>,
     method: &'static str,
@@ -171,7 +171,7 @@ pub(super) async fn remove(context: &Context<'_>) -> Outcome {
     }
 }
 
-/// What to do instead when somebody gives a name.
+/// The hint printed when a member is given by name instead of ID.
 fn name_hint(context: &Context<'_>, member: &Member) -> String {
     let branch = if context.system.profile() <= Profile::V3_4 { "master" } else { "main" };
     let Member { id, name, .. } = member;

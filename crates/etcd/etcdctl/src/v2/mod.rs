@@ -1,11 +1,9 @@
-//! etcdctl with `ETCDCTL_API=2` (`etcdctl/ctlv2` of release 3.4, client/v2 beneath it): one process of
-//! that tool, as 3.4.23 and 3.5.1 carry it.
+//! etcdctl with `ETCDCTL_API=2` (`etcdctl/ctlv2` and client/v2), as in 3.4.23 and 3.5.1.
 //!
-//! Layers, from the outside: `cli`, `tree` and `help` (what urfave/cli v1 does with words), `context`
-//! (flags, variables, endpoints, errors), the commands (one file per family), `keys` (what requests
-//! and answers of `/v2/keys` mean), `http` (client/v2: endpoints, failover, time limits), `show`
-//! (formats). Left out: DNS discovery, redirects (members send none), and the complaints of stty
-//! when a password is read from something that is no terminal.
+//! The layers, from the outside in: `cli`, `tree` and `help` (urfave/cli v1), `context` (flags,
+//! variables, endpoints, errors), the commands (one file per family), `keys` (the `/v2/keys` API),
+//! `http` (endpoints, failover, timeouts) and `show` (output formats). Left out: DNS discovery and
+//! redirects, which members never send.
 
 mod auth;
 pub(crate) mod backup;
@@ -104,7 +102,7 @@ async fn carry_out(context: Context<'_>) -> Outcome {
     }
 }
 
-/// Where in the tree the words have led: the tool itself, a group or a command.
+/// The current position in the command tree: the tool itself, a group or a command.
 struct Place<'a> {
     system: &'a dyn System,
     path: Vec<&'static Command>,
@@ -143,7 +141,7 @@ impl Place<'_> {
     /// Ends with the help where the words are wrong or ask for it.
     fn accept(&self, parsed: &Parsed, form: Form) -> Outcome {
         let (error, twice) = (parsed.error.as_ref(), parsed.twice.as_ref());
-        // Only a command looks for mistakes before it looks for names given twice.
+        // Only a leaf command reports parse errors before flags given by both names.
         let wrong = if form == Form::Command { error.or(twice) } else { twice.or(error) };
         if let Some(wrong) = wrong {
             self.print(&match form {

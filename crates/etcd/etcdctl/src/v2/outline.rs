@@ -1,4 +1,4 @@
-//! What could follow some words of a v2 line, from the same tables that run it.
+//! Looks up the commands and flags that can follow a partial v2 command line.
 
 use super::cli::{Flag, HELP, Kind};
 use super::tree::{self, COMMANDS, Command, GLOBAL, Run};

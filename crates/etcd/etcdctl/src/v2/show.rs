@@ -1,5 +1,5 @@
-//! The formats of answers about keys (`ctlv2/command/format.go`): simple, extended and json, which is
-//! client/v2's structs and not what the server sent.
+//! The output formats for keys (`ctlv2/command/format.go`): simple, extended and json. The JSON is
+//! that of client/v2's structs, not the server's response.
 
 use super::context::Context;
 use super::keys::{Node, Reply};
@@ -11,7 +11,7 @@ impl Context<'_> {
         self.global.text("output") == "simple"
     }
 
-    /// Shows an answer. A format that does not exist is no failure.
+    /// Prints a reply. An unknown format prints a message but does not fail.
     pub(super) fn show(&self, reply: &Reply) {
         match self.global.text("output") {
             "simple" => self.print(simple(reply)),

@@ -88,7 +88,7 @@ fn show(context: &Context<'_>, reply: &Reply) -> Outcome {
     Ok(())
 }
 
-/// Keys and what is below them, `slash` after directories.
+/// Lists keys recursively, appending `slash` to directories.
 fn list(lines: &mut String, nodes: &[Node], slash: &str) {
     for node in nodes {
         lines.extend([node.key.as_str(), if node.dir { slash } else { "" }, "\n"]);

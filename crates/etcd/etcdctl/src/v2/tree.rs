@@ -1,9 +1,9 @@
-//! The commands of the v2 tool with their flags: names, arguments, defaults and order are 3.4.23's,
-//! the descriptions the lab's own words.
+//! The v2 tool's commands and flags. Names, arguments, defaults and order follow 3.4.23; the
+//! descriptions were written for the lab.
 
 use super::cli::{Flag, Kind};
 
-/// What a command does.
+/// The action of a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Run {
     /// Holds subcommands; alone it prints its help.
@@ -50,7 +50,7 @@ pub(super) struct Command {
     pub(super) name: &'static str,
     /// A second name, or nothing.
     pub(super) alias: &'static str,
-    /// What follows the name on the usage line.
+    /// The text after the name on the usage line.
     pub(super) usage: &'static str,
     /// One line.
     pub(super) short: &'static str,
@@ -122,7 +122,7 @@ pub(super) const GLOBAL: &[Flag] = &[
     switch(VERSION, "v", "show the version"),
 ];
 
-/// The flag that stands after `--help` in the help.
+/// The flag that is listed after `--help`.
 pub(super) const VERSION: &str = "version";
 
 const TTL: Flag = flag("ttl", Kind::Int, "0", "lifetime in seconds; 0 is forever");

@@ -17,7 +17,7 @@ pub(super) async fn auth_request(
 ) -> Outcome<Value> {
     let answer = client.act(action, deadline_us).await.and_then(|response| {
         assert_or_message(&response, wanted)?;
-        // Where 201 is as good, nobody reads the answer.
+        // Requests that also accept 201 ignore the response body.
         if wanted == [200] { json(&response) } else { Ok(Value::Null) }
     });
     context.plainly(answer)
@@ -44,8 +44,8 @@ pub(super) async fn get(context: &Context<'_>) -> Outcome {
     let client = context.auth_client().await?;
     let action = Action::new("GET", at("users", name));
     let user = auth_request(context, &client, &action, &[200], context.deadline_us()).await?;
-    // The server tells whole roles. client/v2 first takes them for names, fails, leaves an empty name
-    // for each, and then adds the names.
+    // The server sends whole roles. client/v2 first tries to decode them as names, which leaves an
+    // empty name for each, and then appends the real names.
     let roles = user.field("roles").items();
     let names = roles.iter().map(|role| role.field("role").text());
     let shown: Vec<&str> = roles.iter().map(|_| "").chain(names).collect();

@@ -7,7 +7,7 @@ use super::keys::{Reply, Watcher};
 use crate::system::{Ended, LocalFuture, Signal};
 use crate::task::{self, Stir};
 
-/// Shows the first event, or all until Ctrl-C; directories' are passed over.
+/// Prints the first event, or all until Ctrl-C. Events on directories are skipped.
 pub(super) async fn show(context: &Context<'_>) -> Outcome {
     let client = context.client().await?;
     let Some(key) = context.args().first() else { return context.bad_args("key required") };
@@ -53,7 +53,7 @@ pub(super) async fn execute(context: &Context<'_>) -> Outcome {
                 continue;
             }
             if command.is_empty() {
-                // The real tool trips over its own slice here, with Go's exit status.
+                // The real tool panics here with a slice bounds error.
                 let panic = "panic: runtime error: slice bounds out of range [1:0]\n\n";
                 context.complain(&format!("{panic}goroutine 1 [running]:\n"));
                 return Err(2);
@@ -66,8 +66,8 @@ pub(super) async fn execute(context: &Context<'_>) -> Outcome {
     until_signal(context, Box::pin(running)).await
 }
 
-/// With a `--` among the words the key comes before it. Without one it comes last, as it does when
-/// the command line's own reader has taken the `--` away.
+/// With `--`, the key is the first word. Without it, or if the flag parser removed it, the key is
+/// last.
 fn key_and_command(args: &[String]) -> (&str, &[String]) {
     if args[1..].iter().any(|arg| arg == "--") {
         return (&args[0], &args[2..]);
@@ -94,13 +94,14 @@ fn start<'c>(
                 context.complain(&why);
                 Err(1)
             }
-            // How a program ends is its own affair.
+            // The program's exit status is ignored.
             Ended::Status(_) | Ended::Signal(_) => Ok(()),
         }
     })
 }
 
-/// The result of `work`. Ctrl-C ends it well; only that signal is caught in the real tool.
+/// Runs `work` until it ends or a signal arrives. Ctrl-C exits with 0; the real tool catches no
+/// other signal.
 pub(super) async fn until_signal(
     context: &Context<'_>,
     mut work: LocalFuture<'_, Outcome>,

@@ -1,8 +1,7 @@
-//! A scripted member for the tests: a store with revisions, leases without expiry, users without
-//! permissions, watches of what is there already; just enough of etcd's answers to judge the tool
-//! by. It is not the lab's member.
+//! A minimal scripted member for testing the tool: a store with revisions, leases without expiry,
+//! users without permissions, and watches of past events only. It is not the lab's member.
 
-#![allow(clippy::unwrap_used)] // a test: a panic is its answer
+#![allow(clippy::unwrap_used)] // tests may panic
 
 mod users;
 
@@ -21,7 +20,7 @@ use proto::mvccpb::event::EventType;
 use proto::{Code, Profile, Status, error, etcdserverpb, method};
 use users::Users;
 
-/// What the member's clock says an answer takes.
+/// The latency of each response.
 const ANSWER_US: u64 = 2_500;
 
 #[derive(Default)]
@@ -130,7 +129,7 @@ impl Member {
         })
     }
 
-    /// What it says on a stream: watches of the past, keep-alives.
+    /// Its responses on a stream: watches of past events, and keep-alives.
     #[allow(dead_code, reason = "each test file uses its part of this one")]
     pub(crate) fn stream(&self, call: &Call<'_>, heard: Heard) -> Said {
         let Heard::Message(request) = heard else { return Vec::new() };
@@ -377,7 +376,7 @@ impl Store {
             return Err(error::compacted());
         }
         self.compacted = request.revision;
-        // Tombstones go with the history that they end (C2).
+        // Tombstones go with the history that they end.
         let tombstone = |event: &Event| event.r#type == EventType::Delete as i32;
         self.events.retain(|event| {
             !tombstone(event) || event.kv.as_ref().unwrap().mod_revision > request.revision
@@ -426,7 +425,7 @@ impl Store {
         LeaseLeasesResponse { header: header(self.revision), leases }
     }
 
-    /// The answers to a new watch: that it is there, and what has happened already.
+    /// The responses to a new watch: its creation and the past events.
     fn watch(&self, create: &WatchCreateRequest) -> Vec<WatchResponse> {
         let created =
             WatchResponse { header: header(self.revision), created: true, ..Default::default() };
@@ -486,7 +485,7 @@ impl Store {
     }
 }
 
-/// Inside a transaction a reply tells the revision and nothing else of its header.
+/// Inside a transaction, a response header has only the revision.
 fn at_revision(response: response_op::Response, revision: i64) -> response_op::Response {
     use response_op::Response;
     let at = Some(ResponseHeader { revision, ..ResponseHeader::default() });

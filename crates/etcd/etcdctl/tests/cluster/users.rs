@@ -1,4 +1,4 @@
-//! Users and roles of the scripted member. Whoever has logged in may do everything.
+//! Users and roles of the scripted member. Any authenticated user has full access.
 
 use std::collections::BTreeMap;
 

@@ -1,5 +1,5 @@
-//! Scripted members of API version 2, and lines played on them. Answers are shaped as the recordings'
-//! `http-notes.md` shows them.
+//! Scripted v2 members and helpers to run commands against them. Responses follow recordings of
+//! real etcd.
 
 #![allow(clippy::unwrap_used)]
 
@@ -80,7 +80,7 @@ pub(crate) fn play(
 pub(crate) const NODE: &str =
     r#""node":{"key":"/k","value":"v<\n","modifiedIndex":6,"createdIndex":4}"#;
 
-/// What the members of a cluster list.
+/// The `/v2/members` response for these client URLs.
 pub(crate) fn cluster(urls: &[&str]) -> String {
     let member = |(n, url): (usize, &&str)| {
         format!(

@@ -1,5 +1,5 @@
-//! The bucket `lease`: eight bytes of id, then the lease as a message (L11). Attached keys are not
-//! in it: each key knows its lease (R10).
+//! The `lease` bucket, which maps an 8-byte ID to a protobuf lease. Attached keys are not stored
+//! here: each key records its lease.
 
 use std::collections::BTreeMap;
 
@@ -16,16 +16,16 @@ impl Lessor {
                 leasepb::Lease { id, ttl: lease.ttl_s, remaining_ttl: lease.remaining_ttl_s };
             (id.to_be_bytes().to_vec(), value.encode_to_vec())
         };
-        // Negative ids come last: a bucket's order is that of bytes.
+        // Negative IDs come last because buckets sort bytewise.
         let positive = self.leases.range(0..).chain(self.leases.range(..0));
         positive.map(|(id, lease)| pair(*id, lease)).collect()
     }
 
-    /// The lessor of a bucket's values, with no key attached yet and not the primary. Leases below
-    /// `min_ttl_s` are raised to it, as when granted.
+    /// Restores a non-primary lessor from the bucket's values, with no keys attached yet. TTLs
+    /// below `min_ttl_s` are raised to it, as in a grant.
     ///
     /// # Errors
-    /// When a value is no lease.
+    /// When a value does not decode as a lease.
     pub fn from_bucket<'a>(
         values: impl IntoIterator<Item = &'a [u8]>,
         min_ttl_s: i64,

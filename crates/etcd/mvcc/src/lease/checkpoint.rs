@@ -1,7 +1,7 @@
-//! Checkpoints: the primary tells the others from time to time how much of a long lease is left, so
-//! that a change of leader does not give back its whole time (L10).
+//! Lease checkpoints: the primary periodically replicates the remaining TTL of long leases, so that
+//! a leader change does not reset them to their full TTL.
 //!
-//! Off unless asked for, as in 3.4 and 3.5.
+//! Disabled by default, as in 3.4 and 3.5.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,7 +10,7 @@ use super::{Lessor, Micros, SECOND, seconds};
 /// The most checkpoints in one proposal.
 pub(super) const BATCH_LIMIT: usize = 1000;
 
-/// When which lease is to be checkpointed.
+/// The schedule of checkpoints.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Checkpoints {
     interval: Option<Micros>,
@@ -23,7 +23,7 @@ impl Checkpoints {
         self.interval.is_some()
     }
 
-    /// Plans the next checkpoint, if the lease lives longer than until then.
+    /// Schedules the next checkpoint, unless the lease expires before then.
     pub(super) fn schedule(&mut self, id: i64, ttl_s: i64, now: Micros) {
         let Some(interval) = self.interval else { return };
         if ttl_s > seconds(interval) {
@@ -59,8 +59,8 @@ impl Lessor {
         self
     }
 
-    /// What the primary is to checkpoint now: id and remaining seconds, rounded up; at most 1000, so
-    /// ask again until fewer come.
+    /// The checkpoints that are due, as lease ID and remaining seconds (rounded up). Returns at
+    /// most 1000, so call it until it returns fewer.
     pub fn due_checkpoints(&mut self, now: Micros) -> Vec<(i64, i64)> {
         let mut due = vec![];
         while due.len() < BATCH_LIMIT {
@@ -76,8 +76,8 @@ impl Lessor {
         due
     }
 
-    /// Applies a checkpoint: what the next primary starts the lease with; 0 for its whole time. An
-    /// unknown lease is no error.
+    /// Applies a checkpoint, which sets the TTL that the next primary starts from (0 for the full
+    /// TTL). Unknown leases are ignored.
     pub fn checkpoint(&mut self, id: i64, remaining_ttl_s: i64, now: Micros) {
         let Some(lease) = self.leases.get_mut(&id) else { return };
         lease.remaining_ttl_s = remaining_ttl_s;

@@ -1,4 +1,4 @@
-//! Why the lessor refuses.
+//! Lessor errors and their gRPC statuses.
 
 use proto::{Code, Status};
 
@@ -29,7 +29,7 @@ impl std::error::Error for LeaseError {}
 impl From<LeaseError> for Status {
     fn from(error: LeaseError) -> Status {
         match error {
-            // The table of errors has no such line: the text goes out as it is.
+            // etcd's gRPC error table has no entry for this, so the text is sent unchanged.
             LeaseError::NotPrimary => Status::new(Code::Unknown, error.to_string()),
             LeaseError::NotFound => proto::error::lease_not_found(),
             LeaseError::Exists => proto::error::lease_exists(),

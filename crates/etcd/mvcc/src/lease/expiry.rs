@@ -1,7 +1,7 @@
-//! When leases end, as the primary sees it: promotion, demotion, and who is over (L4, L5).
+//! Lease expiry on the primary, including promotion and demotion.
 //!
-//! A lease that is over is offered for revocation, and again every 3 s until it is revoked, because
-//! a proposal may get lost.
+//! An expired lease is offered for revocation every 3 s until it is revoked, because a proposal may
+//! be lost.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,21 +10,21 @@ use super::{Lessor, Micros, SECOND, micros};
 /// How long to wait for a revocation before it is offered again.
 const RETRY: Micros = 3 * SECOND;
 
-/// From so many leases on, a new primary looks whether too many end at once.
+/// With at least this many leases, a new primary checks whether too many expire at once.
 const SPREAD_FROM: usize = 1000;
 
-/// So many may end within one second after a promotion; three quarters of what is revoked in one.
+/// The target number of expiries per second after a promotion: 75 % of the revoke rate.
 const SPREAD_PER_SECOND: u64 = 750;
 
 #[derive(Clone, Copy, Debug)]
 struct Expiry {
     /// When the lease ends.
     at: Micros,
-    /// When it is offered for revocation: at its end, later again.
+    /// When it is next offered for revocation.
     offer_at: Micros,
 }
 
-/// The ends of all leases.
+/// The expiry times of all leases.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Expiries {
     by_id: BTreeMap<i64, Expiry>,
@@ -56,7 +56,7 @@ impl Expiries {
         self.offers.insert((expiry.offer_at, id));
     }
 
-    /// Takes up to `limit` that are due, and puts them back for the next try.
+    /// Returns up to `limit` due leases and reschedules them for a retry.
     fn take_due(&mut self, now: Micros, limit: usize) -> Vec<i64> {
         let due = self.offers.iter().take_while(|(offer_at, _)| *offer_at <= now);
         let due: Vec<i64> = due.map(|(_, id)| *id).take(limit).collect();
@@ -70,14 +70,14 @@ impl Expiries {
 }
 
 impl Lessor {
-    /// Whether this lessor watches over the ends of leases.
+    /// Whether this lessor tracks expiry.
     pub fn is_primary(&self) -> bool {
         self.expiries.is_some()
     }
 
-    /// Becomes the primary: every lease lives for its checkpointed or whole time from `now` on, and
-    /// `extend` longer, which etcd sets to an election timeout. Where more would end within a second
-    /// than can be revoked, they are spread (L5).
+    /// Becomes the primary. Every lease expires after its checkpointed or full TTL from `now`, plus
+    /// `extend` (one election timeout in etcd). Expiries are spread out if they would exceed the
+    /// revoke rate.
     pub fn promote(&mut self, now: Micros, extend: Micros) {
         let mut expiries = Expiries::default();
         for (id, lease) in &self.leases {
@@ -91,15 +91,14 @@ impl Lessor {
         }
     }
 
-    /// Is no longer the primary: no lease ends by itself.
+    /// Stops being the primary, and so stops expiring leases.
     pub fn demote(&mut self) {
         self.expiries = None;
         self.checkpoints.clear();
     }
 
-    /// The leases that are over, those that ended first at the front, at most `limit`
-    /// ([`EXPIRED_LIMIT`](super::EXPIRED_LIMIT)). The primary proposes to revoke each. One that is
-    /// still there after 3 s is handed out again.
+    /// Up to `limit` ([`EXPIRED_LIMIT`](super::EXPIRED_LIMIT)) expired leases, oldest first, for
+    /// the primary to propose revoking. A lease that still exists after 3 s is returned again.
     pub fn expired(&mut self, now: Micros, limit: usize) -> Vec<i64> {
         match &mut self.expiries {
             Some(expiries) => expiries.take_due(now, limit),
@@ -107,13 +106,14 @@ impl Lessor {
         }
     }
 
-    /// The next moment at which [`Lessor::expired`] has something to hand out.
+    /// When [`Lessor::expired`] will next return a lease.
     pub fn next_expiry(&self) -> Option<Micros> {
         self.expiries.as_ref()?.offers.first().map(|(offer_at, _)| *offer_at)
     }
 
-    /// Walks the leases in the order of their ends in windows that begin as one second: what would be
-    /// more than [`SPREAD_PER_SECOND`] in one is put off in proportion, and the window grows along.
+    /// Walks the leases in expiry order, in windows of initially one second. Leases beyond
+    /// [`SPREAD_PER_SECOND`] in a window are delayed proportionally, and the window grows with
+    /// them.
     fn spread(&mut self, now: Micros) {
         let order = self.leases();
         let Some(expiries) = &mut self.expiries else { return };

@@ -1,4 +1,4 @@
-//! What the API layer checks before a transaction is proposed (T5 to T7). Mirrors `v3rpc/key.go`.
+//! Validation of a transaction before it is proposed. Mirrors `v3rpc/key.go`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
@@ -11,13 +11,13 @@ use super::MAX_NESTED_TXNS;
 use crate::request::{check_delete_range, check_put, check_range};
 use crate::{KeyRange, Rules};
 
-/// Checks a transaction. `max_txn_ops` is etcd's flag, 128 by default: for each level the longest of
-/// compares, then and else; what a level uses is not left for those nested in it (T5).
+/// Validates a transaction. `max_txn_ops` is etcd's flag (default 128). Each level uses the longest
+/// of its compare, success and failure lists, and nested transactions get the remainder.
 ///
 /// # Errors
-/// `too many operations in txn request`, `key is not provided` for a compare, each operation's own,
-/// `key not found` for an operation with nothing in it (T7), and then, in the whole transaction,
-/// `duplicate key given in txn request` (T6).
+/// `too many operations in txn request`, `key is not provided` for a compare, the errors of each
+/// operation, `key not found` for an empty operation, and finally `duplicate key given in txn
+/// request`.
 pub fn check(request: &TxnRequest, max_txn_ops: usize, rules: Rules) -> Result<(), Status> {
     check_level(request, max_txn_ops, MAX_NESTED_TXNS, rules)?;
     written(&request.success)?;
@@ -51,16 +51,16 @@ fn check_level(
     Ok(())
 }
 
-/// What one branch and those nested in it put and delete.
+/// The keys that a branch puts and deletes, including in nested transactions.
 #[derive(Default)]
 struct Written<'a> {
     puts: BTreeSet<&'a [u8]>,
     deletes: Spans,
 }
 
-/// Collects what a branch writes, unless it writes a key twice. The order is etcd's, and shows (T6):
-/// this level's deletes, then the nested transactions one by one, then this level's puts. A nested
-/// one's deletes are not held against the puts of those before it.
+/// Collects a branch's writes and fails if it writes a key twice. The order is etcd's and is
+/// observable: this level's deletes, each nested transaction, then this level's puts. A nested
+/// transaction's deletes are not checked against the puts of earlier ones.
 fn written(ops: &[RequestOp]) -> Result<Written<'_>, Status> {
     let mut all = Written::default();
     for op in ops {
@@ -93,13 +93,13 @@ fn put<'a>(all: &mut Written<'a>, key: &'a [u8]) -> Result<(), Status> {
     Ok(())
 }
 
-/// Deleted ranges, joined where they overlap: first key to the end, which is not in it.
+/// Deleted ranges, merged where they overlap, as a map from start to exclusive end.
 #[derive(Default)]
 struct Spans(BTreeMap<Vec<u8>, Vec<u8>>);
 
 impl Spans {
-    /// Ranges without a key in them count for nothing, and neither does one without an end: etcd
-    /// takes its end `\0` by the letter, where only an empty one would be endless (T6).
+    /// Ignores empty ranges, and also open-ended ones: etcd's check takes the end `\0` literally
+    /// and would treat only an empty end as unbounded.
     fn add(&mut self, range: KeyRange<'_>) {
         match range {
             // The next key after `key`.
@@ -118,7 +118,7 @@ impl Spans {
     }
 
     fn insert(&mut self, mut first: Vec<u8>, mut end: Vec<u8>) {
-        // Whoever begins at or before the end and ends at or after the first is part of it.
+        // Merge all spans that overlap or touch the new one.
         while let Some((other, other_end)) = self.0.range(..=end.clone()).next_back() {
             if *other_end < first {
                 break;

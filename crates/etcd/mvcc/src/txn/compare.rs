@@ -1,4 +1,4 @@
-//! Compares: whether what they say of a key, or of every key of a range, is so (T2, T3).
+//! Evaluates a transaction's compares against a key or every key of a range.
 
 use std::cmp::Ordering;
 
@@ -8,8 +8,8 @@ use proto::mvccpb::KeyValue;
 
 use crate::{RangeOptions, Store};
 
-/// Whether the compare holds now. A key that is not there has the value of nothing, which no compare
-/// of values matches, and is 0 in all else.
+/// Whether the compare succeeds. For a missing key, value compares always fail and all other fields
+/// are 0.
 pub(super) fn holds(store: &Store, compare: &Compare) -> bool {
     // The current revision is always readable.
     let found = store.range(&compare.key, &compare.range_end, RangeOptions::default());
@@ -21,7 +21,7 @@ pub(super) fn holds(store: &Store, compare: &Compare) -> bool {
     kvs.iter().all(|kv| holds_for(compare, kv))
 }
 
-/// An unknown target is equal to whatever it is compared with, and an unknown result holds.
+/// An unknown target compares as equal, and an unknown result operator succeeds.
 fn holds_for(compare: &Compare, kv: &KeyValue) -> bool {
     let ordering = match CompareTarget::try_from(compare.target) {
         Ok(target) => order(target, compare.target_union.as_ref(), kv),
@@ -36,7 +36,7 @@ fn holds_for(compare: &Compare, kv: &KeyValue) -> bool {
     }
 }
 
-/// The key's side first. A missing operand, or one that belongs to another target, is 0 or empty.
+/// Compares the key's field with the operand. A missing or mismatched operand is 0 or empty.
 fn order(target: CompareTarget, operand: Option<&TargetUnion>, kv: &KeyValue) -> Ordering {
     match (target, operand) {
         (CompareTarget::Version, Some(TargetUnion::Version(version))) => kv.version.cmp(version),

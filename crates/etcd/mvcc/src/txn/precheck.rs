@@ -1,5 +1,5 @@
-//! What is checked at apply before the first change, on the chosen path only (T4): after it nothing
-//! can fail half way.
+//! Apply-time checks of a transaction's selected path. They run before the first change, so that a
+//! transaction cannot fail halfway.
 
 use std::collections::BTreeMap;
 
@@ -63,7 +63,7 @@ fn walk(
     Ok(())
 }
 
-/// A put in a transaction reports the missing key first, then the missing lease (P1).
+/// A put in a transaction reports the missing key first, then the missing lease.
 fn check_put(store: &Store, lessor: &Lessor, put: &PutRequest) -> Result<(), Status> {
     if keeps(put) && newest(store, &put.key).is_none() {
         return Err(error::key_not_found());
@@ -74,7 +74,7 @@ fn check_put(store: &Store, lessor: &Lessor, put: &PutRequest) -> Result<(), Sta
     Ok(())
 }
 
-/// Unlike in a plain range, a negative revision is not the current one (T4b).
+/// Unlike in a plain range, a negative revision is not the current one.
 fn check_range(store: &Store, range: &RangeRequest) -> Result<(), Error> {
     if range.revision == 0 {
         return Ok(());
@@ -85,7 +85,7 @@ fn check_range(store: &Store, range: &RangeRequest) -> Result<(), Error> {
     if range.revision < store.compact_rev() { Err(Error::Compacted) } else { Ok(()) }
 }
 
-/// Whether the put needs what is there.
+/// Whether the put reuses the existing value or lease.
 fn keeps(put: &PutRequest) -> bool {
     put.ignore_value || put.ignore_lease
 }
@@ -94,8 +94,8 @@ fn newest(store: &Store, key: &[u8]) -> Option<KeyValue> {
     store.range(key, b"", RangeOptions::default()).ok()?.kvs.pop()
 }
 
-/// Which keys are there at each point of the path. etcd does not look ahead like this; it panics when
-/// a put that keeps something finds that an endless delete before it took its key (T10).
+/// Tracks which keys exist at each step of the path. etcd has no such check: it panics when an
+/// `ignore_value` or `ignore_lease` put follows an open-ended delete of its key.
 struct Keys<'a> {
     store: &'a Store,
     /// Keys put so far and not deleted since, with their leases.

@@ -1,22 +1,22 @@
-//! Watchers that start in the past: rounds of reading history for them (W5, W6, W14).
+//! Catch-up of unsynced watchers, which read the store's history in rounds.
 
 use super::{Micros, State, WatchHub, WatcherGroup, WatcherRef, at};
 use crate::store::Stored;
 use crate::{Change, KeyRange, Revision, Store};
 use proto::etcdserverpb::WatchResponse;
 
-/// What one watcher gets in a round: the changes of whole revisions.
+/// One watcher's changes in one round. Always contains whole revisions.
 #[derive(Debug, Default)]
 struct Batch {
     changes: Vec<Change>,
     revs: usize,
     last: i64,
-    /// The first revision that had no place.
+    /// The first revision that did not fit.
     more: Option<i64>,
 }
 
 impl Batch {
-    /// Adds a change unless it begins a revision too many; whether it had a place.
+    /// Adds a change, or returns false if that would exceed `max_revs` revisions.
     fn add(&mut self, rev: Revision, stored: &Stored, max_revs: usize) -> bool {
         if self.more.is_some() {
             return false;
@@ -37,9 +37,9 @@ impl Batch {
 }
 
 impl WatchHub {
-    /// For every tick of 100 ms, and harmless at any other time: unsynced watchers catch up, then
-    /// periodic word of progress goes out. As in etcd, a round that got watchers through is followed
-    /// by another at once; one that did not leaves the rest for the next tick.
+    /// Catches up unsynced watchers, then sends periodic progress notifications. Call it every 100
+    /// ms; extra calls are harmless. As in etcd, a round that synced any watcher is followed by
+    /// another immediately; otherwise the rest wait for the next tick.
     pub fn sync(&mut self, store: &Store, now: Micros) {
         self.align(store.rev());
         loop {
@@ -52,7 +52,7 @@ impl WatchHub {
         self.report_progress(store, now);
     }
 
-    /// Takes those who have waited longest a step on; who is not through joins the queue again.
+    /// Sends one batch to the longest-waiting watchers and requeues those that are still behind.
     fn round(&mut self, store: &Store) {
         let count = self.unsynced.len().min(self.options.round_watchers.max(1));
         let mut chosen: Vec<WatcherRef> = self.unsynced.drain(..count).collect();
@@ -73,8 +73,8 @@ impl WatchHub {
         }
     }
 
-    /// Cancels a watcher that needs what is compacted (W6). Like etcd's, this response alone has no
-    /// revision in its header.
+    /// Cancels a watcher that needs a compacted revision. As in etcd, this is the only response
+    /// without a revision in its header.
     fn is_compacted(&mut self, store: &Store, who: WatcherRef) -> bool {
         let Some(watcher) = self.watchers.get_mut(&who) else { return true };
         if watcher.min_rev >= store.compact_rev() {
@@ -87,8 +87,8 @@ impl WatchHub {
         true
     }
 
-    /// What each of the chosen gets. Single keys are looked up; all ranges share one walk through
-    /// history, which ends when each has its fill.
+    /// One batch per chosen watcher. Single keys use the index; all ranges share one scan of the
+    /// history, which stops when every batch is full.
     fn batches(&self, store: &Store, chosen: &[WatcherRef]) -> Vec<Batch> {
         let max_revs = self.options.batch_revs.max(1);
         let mut batches: Vec<Batch> = chosen.iter().map(|_| Batch::default()).collect();
@@ -97,7 +97,7 @@ impl WatchHub {
         let mut hungry = 0;
         for (n, who) in chosen.iter().enumerate() {
             let Some(watcher) = self.watchers.get(who) else { continue };
-            // Servers that let a negative start pass find no history for it (W2).
+            // Releases that accept a negative start revision send no history for it.
             if watcher.min_rev < 0 {
                 continue;
             }

@@ -1,12 +1,12 @@
-//! Large responses in pieces, for watchers that asked for them (W13).
+//! Splits large watch responses for watchers that set `fragment`.
 
 use prost::Message;
 use proto::etcdserverpb::WatchResponse;
 
-/// What etcd allows gRPC on top of the largest request, in bytes.
+/// The gRPC overhead that etcd allows on top of the maximum request size, in bytes.
 const OVERHEAD_BYTES: u64 = 512 << 10;
 
-/// What a header grows by when the member fills in who it is: two random ids and a small term.
+/// The bytes that the member adds to the header: the cluster ID, the member ID and a small term.
 const HEADER_REST_BYTES: u64 = 24;
 
 /// The response in pieces, each below the limit unless it has one event only; all but the last are
@@ -52,7 +52,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn pieces_are_small_marked_and_complete(
+        fn fragments_fit_the_limit_and_keep_all_events(
             sizes in vec(prop_oneof![0usize..100, 100_000usize..600_000], 0..12),
         ) {
             let events: Vec<Event> = sizes.iter().map(|bytes| event(*bytes)).collect();
@@ -64,7 +64,7 @@ mod tests {
                 prop_assert!(piece.encoded_len() < limit || piece.events.len() == 1);
                 prop_assert_eq!((piece.watch_id, &piece.header), (3, &at(9).header));
             }
-            // Each piece is as full as it can be: the next event had no place.
+            // Each fragment is full: the next event would not have fitted.
             for two in pieces.windows(2) {
                 let next = two[1].events[0].encoded_len();
                 prop_assert!(two[0].encoded_len() + next + 60 >= limit);

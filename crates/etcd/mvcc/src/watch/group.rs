@@ -1,6 +1,8 @@
-//! Who watches a key. Single keys are looked up in a map; ranges stand in an array sorted by where
-//! they begin, read as a balanced tree whose nodes know how far their subtree reaches, so that one
-//! look-up costs as much as it finds, and a little more. Stands for etcd's interval tree.
+//! Finds the watchers of a key. Replaces etcd's interval tree.
+//!
+//! Single keys are in a map. Ranges are in an array sorted by start and treated as a balanced tree
+//! in which each node records the maximum end of its subtree, so a lookup costs little more than
+//! the number of matches.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,23 +28,23 @@ impl End {
     }
 }
 
-/// One range, with all who watch exactly that.
+/// One range and its watchers.
 #[derive(Debug)]
 struct Node<W> {
     start: Bytes,
     end: End,
-    /// The furthest end in the subtree of which this is the middle.
+    /// The maximum end in this node's subtree.
     reach: End,
     watchers: BTreeSet<W>,
 }
 
-/// An index from keys to those who watch them.
+/// An index from keys to their watchers.
 #[derive(Debug)]
 pub(super) struct WatcherGroup<W> {
     single: BTreeMap<Bytes, BTreeSet<W>>,
     /// Sorted by start and end.
     ranges: Vec<Node<W>>,
-    /// Whether the nodes' reaches are right; they are set again when next needed.
+    /// Whether every `reach` is up to date. They are recomputed lazily.
     settled: bool,
 }
 
@@ -69,7 +71,7 @@ impl<W: Copy + Ord> WatcherGroup<W> {
         self.ranges[place].watchers.insert(who);
     }
 
-    /// Takes a watcher out again.
+    /// Removes a watcher.
     pub(super) fn remove(&mut self, key: &Bytes, range_end: &Bytes, who: W) {
         if range_end.is_empty() {
             let Some(watchers) = self.single.get_mut(key) else { return };
@@ -87,7 +89,7 @@ impl<W: Copy + Ord> WatcherGroup<W> {
         }
     }
 
-    /// Calls `found` for everyone who watches `key`, once each.
+    /// Calls `found` once for each watcher of `key`.
     pub(super) fn find(&mut self, key: &[u8], mut found: impl FnMut(W)) {
         if let Some(watchers) = self.single.get(key) {
             watchers.iter().for_each(|who| found(*who));
@@ -104,7 +106,7 @@ impl<W: Copy + Ord> WatcherGroup<W> {
     }
 }
 
-/// Sets the reaches in a subtree, and gives the furthest.
+/// Recomputes `reach` in a subtree and returns the root's.
 fn settle<W>(nodes: &mut [Node<W>]) -> Option<End> {
     let (left, rest) = nodes.split_at_mut(nodes.len() / 2);
     let (node, right) = rest.split_first_mut()?;
@@ -140,7 +142,7 @@ mod tests {
     }
 
     proptest! {
-        /// Against the plain way: ask every watcher. Some are taken out again between look-ups.
+        /// Compares with a linear scan of all watchers, removing some between lookups.
         #[test]
         fn a_key_finds_exactly_its_watchers(
             ranges in vec((text(), text(), any::<bool>()), 0..24),

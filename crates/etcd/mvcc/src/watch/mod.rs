@@ -1,20 +1,18 @@
-//! The watch hub: all watchers of one member, what they were told, and what they are still owed.
+//! The watch hub: all watchers of one member and their progress.
 //!
 //! Mirrors `server/storage/mvcc/{watchable_store,watcher,watcher_group}.go` and the two loops of
 //! `v3rpc/watch.go` as one deterministic object: requests, changes and ticks go in, responses come
-//! out in a fixed order (within one write: by stream, then by watch id). It is volatile: a restarted
-//! member begins with an empty hub, and clients come back with the revision they have seen. Rules W1
-//! to W16 and G3 of etcd-semantics.md.
+//! out in a fixed order (within one write: by stream, then by watch ID). The hub is not persisted:
+//! after a restart, clients resume from the last revision they saw.
 //!
-//! A watcher is *synced* when it was told everything up to the store's revision; each write then
-//! reaches it at once ([`WatchHub::notify`]). One that starts in the past is *unsynced* and catches
-//! up at ticks ([`WatchHub::sync`]), as in etcd, whose loop for these runs every 100 ms.
+//! A watcher is *synced* when it has received everything up to the store's revision; each write
+//! then reaches it immediately ([`WatchHub::notify`]). One that starts in the past is *unsynced*
+//! and catches up on ticks ([`WatchHub::sync`]), every 100 ms as in etcd. After a snapshot from the
+//! leader, the hub notices the gap in revisions and makes all watchers catch up.
 //!
-//! Left out: slow consumers. etcd gives each stream room for 128 responses and calls a watcher that
-//! finds no room a victim (W14). The lab's network takes everything, so there are none. The leader a
-//! client may require (W17) and the permission to read (W16) are for the caller to judge. A watcher
-//! on a member that took a snapshot from its leader is not a special case: the hub sees that
-//! revisions passed it by and lets everyone catch up.
+//! Left out: slow consumers. etcd buffers 128 responses per stream and marks a watcher as a victim
+//! when the buffer is full, but the simulated network has no back-pressure. The caller checks read
+//! permission and the require-leader option.
 
 mod catch_up;
 mod fragment;
@@ -30,7 +28,7 @@ use proto::etcdserverpb::{ResponseHeader, WatchCreateRequest, WatchResponse};
 use crate::{Change, KeyRange, Store};
 use group::WatcherGroup;
 
-/// A client's watch stream on this member; the caller numbers them and uses no number twice.
+/// Identifies a watch stream on this member. The caller assigns IDs and never reuses one.
 pub type StreamId = u64;
 
 /// Virtual time in microseconds.
@@ -39,24 +37,23 @@ type Micros = u64;
 /// The id in responses that are about no watcher, or about all of a stream.
 const NO_WATCH: i64 = -1;
 
-/// What differs between servers.
+/// Watch settings and release-specific behaviour.
 #[derive(Clone, Debug)]
 pub struct WatchOptions {
-    /// Idle watchers that want it hear of the progress so often, in microseconds (W12);
-    /// `--watch-progress-notify-interval`, 10 minutes by default. What etcd adds by chance, up to a
-    /// tenth, is given to [`WatchHub::open`].
+    /// `--watch-progress-notify-interval` in microseconds, 10 minutes by default. etcd's random
+    /// jitter of up to 10 % is passed to [`WatchHub::open`].
     pub progress_interval_us: u64,
-    /// `--max-request-bytes`. A response that is 512 KiB larger comes in fragments to those who
-    /// asked for that (W13).
+    /// `--max-request-bytes`. Responses 512 KiB larger than this are split for watchers that set
+    /// `fragment`.
     pub max_request_bytes: u64,
-    /// How many different revisions a response has at most while a watcher catches up (W5).
+    /// How many different revisions a response has at most while a watcher catches up.
     pub batch_revs: usize,
-    /// How many watchers catch up in one round (W14).
+    /// How many watchers catch up in one round.
     pub round_watchers: usize,
-    /// Whether a progress request is answered only once all watchers of its stream are synced (W12):
-    /// 3.4.25, 3.5.8, 3.6 and later. Older servers answer at once, even when that is not true.
+    /// Whether a progress request is answered only when all watchers of its stream are synced:
+    /// 3.4.25, 3.5.8, 3.6 and later. Older servers answer immediately, even if watchers are behind.
     pub progress_when_synced: bool,
-    /// Whether a negative start revision is refused (W2), as the latest releases do. Older ones
+    /// Whether a negative start revision is refused, as the latest releases do. Older ones
     /// take it (recorded on 3.4.23 and 3.5.1), and then such a watcher sees no history.
     pub refuse_negative_start: bool,
 }
@@ -74,16 +71,16 @@ impl Default for WatchOptions {
     }
 }
 
-/// Names a watcher; their order is the order of responses within one write.
+/// Identifies a watcher. Responses to one write are sent in this order.
 type WatcherRef = (StreamId, i64);
 
 /// One client's stream.
 #[derive(Debug)]
 struct Stream {
-    /// The next id that the server gives, unless it is taken (W3).
+    /// The next automatically assigned watch ID, unless it is in use.
     next_id: i64,
     opened: Micros,
-    /// Of progress reports, in microseconds.
+    /// The progress notification interval, in microseconds.
     interval: Micros,
     /// How many intervals have passed since it was opened.
     ticks: u64,
@@ -94,10 +91,10 @@ struct Stream {
 struct Watcher {
     key: Bytes,
     range_end: Bytes,
-    /// What the client asked for; 0 for "from now on".
+    /// The requested start revision; 0 means "from now on".
     start_rev: i64,
-    /// It was told everything before this revision that concerns it. A synced watcher is further
-    /// than this says: as far as the hub.
+    /// The watcher has received all its events before this revision. Not updated while it is
+    /// synced, when the hub's revision applies.
     min_rev: i64,
     no_put: bool,
     no_delete: bool,
@@ -109,12 +106,12 @@ struct Watcher {
     state: State,
 }
 
-/// How far a watcher is.
+/// A watcher's sync state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum State {
     Synced,
     Unsynced,
-    /// Cancelled by a compaction (W6). As in etcd its id stays taken until the client cancels it too
+    /// Cancelled by a compaction. As in etcd its id stays taken until the client cancels it too
     /// (clientv3 does), and until then the stream's progress requests get no answer.
     Compacted,
 }
@@ -124,7 +121,7 @@ impl Watcher {
         KeyRange::from_wire(&self.key, &self.range_end)
     }
 
-    /// Whether the filters let a change through (W8).
+    /// Whether the filters let a change through.
     fn wants(&self, change: &Change) -> bool {
         if change.deleted { !self.no_delete } else { !self.no_put }
     }
@@ -137,9 +134,9 @@ pub struct WatchHub {
     streams: BTreeMap<StreamId, Stream>,
     watchers: BTreeMap<WatcherRef, Watcher>,
     synced: WatcherGroup<WatcherRef>,
-    /// Who catches up, the one that has waited longest first.
+    /// The catch-up queue, longest-waiting first.
     unsynced: VecDeque<WatcherRef>,
-    /// The revision up to which synced watchers were told everything.
+    /// The revision up to which synced watchers have been notified.
     rev: i64,
     out: Vec<(StreamId, WatchResponse)>,
 }
@@ -158,15 +155,15 @@ impl WatchHub {
         }
     }
 
-    /// A client opened a stream. Its progress reports come every interval plus `jitter_us`
-    /// microseconds (etcd draws up to a tenth of the interval, once for each stream).
+    /// Opens a stream. Its progress notifications are sent every interval plus `jitter_us` (etcd
+    /// picks up to 10 % of the interval at random, once per stream).
     pub fn open(&mut self, stream: StreamId, jitter_us: u64, now: Micros) {
         let interval = self.options.progress_interval_us.saturating_add(jitter_us).max(1);
         let fresh = Stream { next_id: 0, opened: now, interval, ticks: 0 };
         self.streams.entry(stream).or_insert(fresh);
     }
 
-    /// The stream is gone, and with it its watchers and what was to be sent to them.
+    /// Closes a stream, dropping its watchers and pending responses.
     pub fn close(&mut self, stream: StreamId) {
         self.streams.remove(&stream);
         for watch_id in self.ids(stream) {
@@ -176,7 +173,7 @@ impl WatchHub {
     }
 
     /// A request to watch. `denied` is the full text of the status when the client may not read the
-    /// range (W16). Requests on a stream that is not open are ignored.
+    /// range. Requests on a stream that is not open are ignored.
     pub fn create(
         &mut self,
         store: &Store,
@@ -201,7 +198,7 @@ impl WatchHub {
         }
     }
 
-    /// A request to end a watch; without such a watcher there is no answer (W15).
+    /// A request to end a watch; without such a watcher there is no answer.
     pub fn cancel(&mut self, store: &Store, stream: StreamId, watch_id: i64) {
         if self.remove((stream, watch_id)) {
             let response = WatchResponse { watch_id, canceled: true, ..at(store.rev()) };
@@ -209,7 +206,8 @@ impl WatchHub {
         }
     }
 
-    /// What is to be sent, in order. Headers have the revision only: the member adds who answers.
+    /// Takes the pending responses, in order. The member fills in all header fields but the
+    /// revision.
     pub fn take(&mut self) -> Vec<(StreamId, WatchResponse)> {
         std::mem::take(&mut self.out)
     }
@@ -229,7 +227,7 @@ impl WatchHub {
         self.streams.len()
     }
 
-    /// The id for a new watcher, or why it is refused, checked in the order of W16.
+    /// The ID for a new watcher, or the reason for rejecting it. The checks are in etcd's order.
     fn admit(
         &mut self,
         stream: StreamId,
@@ -250,7 +248,7 @@ impl WatchHub {
             .ok_or_else(|| "mvcc: duplicate watch ID provided on the WatchStream".to_string())
     }
 
-    /// The id asked for, or the next free one when that is 0; `None` when it is taken (W3).
+    /// The id asked for, or the next free one when that is 0; `None` when it is taken.
     fn id(&mut self, stream: StreamId, asked: i64) -> Option<i64> {
         if asked != 0 {
             return (!self.watchers.contains_key(&(stream, asked))).then_some(asked);
@@ -288,8 +286,8 @@ impl WatchHub {
         ids.map(|((_, watch_id), _)| *watch_id).collect()
     }
 
-    /// Makes sure that the hub has seen everything up to `rev`. When revisions passed it by, as they
-    /// do when a snapshot takes the place of the store, all watchers have to catch up.
+    /// Advances the hub to `rev`. If it missed revisions, as when a snapshot replaces the store,
+    /// all watchers become unsynced.
     fn align(&mut self, rev: i64) {
         if rev == self.rev {
             return;
@@ -306,18 +304,18 @@ impl WatchHub {
     }
 }
 
-/// An empty response at revision `rev` (W7).
+/// An empty response at revision `rev`.
 fn at(rev: i64) -> WatchResponse {
     let header = ResponseHeader { revision: rev, ..ResponseHeader::default() };
     WatchResponse { header: Some(header), ..WatchResponse::default() }
 }
 
-/// No key stands for the first possible one (W1).
+/// An empty key means the smallest possible key.
 fn first_key(key: &Bytes) -> Bytes {
     if key.is_empty() { Bytes::from_static(&[0]) } else { key.clone() }
 }
 
-/// The watcher that is asked for, at the store's revision `rev` (W2).
+/// Builds the requested watcher, given the store's revision `rev`.
 fn watcher(request: &WatchCreateRequest, rev: i64) -> Watcher {
     let start_rev = request.start_revision;
     let synced = start_rev == 0 || start_rev > rev;

@@ -1,4 +1,4 @@
-//! What goes out to synced watchers: the events of each write, and word of progress (W5, W7 to W12).
+//! Sends events and progress notifications to synced watchers.
 
 use proto::etcdserverpb::WatchResponse;
 use proto::mvccpb::{Event, KeyValue};
@@ -7,8 +7,8 @@ use super::{Micros, NO_WATCH, State, StreamId, WatchHub, WatcherRef, at, fragmen
 use crate::{Change, Store};
 
 impl WatchHub {
-    /// The changes of one write that has ended, in order: one response for each synced watcher that
-    /// they concern. To be called after every write that changed something, before the next one.
+    /// Sends the changes of a finished write, as one response per matching synced watcher. Must be
+    /// called after every write that changed something, before the next one.
     pub fn notify(&mut self, store: &Store, changes: &[Change]) {
         let Some(rev) = changes.first().map(|change| change.kv.mod_revision) else { return };
         self.align(rev - 1);
@@ -32,8 +32,8 @@ impl WatchHub {
         }
     }
 
-    /// Asked by the client for word of progress (W12): one response with id -1 for all watchers of
-    /// the stream, when all are synced; silence when not, or when there is none.
+    /// Handles a progress request: one response with ID -1 if the stream has watchers and all are
+    /// synced, otherwise none. Older releases always respond.
     pub fn progress(&mut self, store: &Store, stream: StreamId) {
         self.align(store.rev());
         let open = self.streams.contains_key(&stream);
@@ -46,7 +46,8 @@ impl WatchHub {
         }
     }
 
-    /// Word of progress for one watcher, if it is synced and its start is not still to come.
+    /// Sends a progress notification to one watcher, if it is synced and its start is not in the
+    /// future.
     pub fn progress_of(&mut self, store: &Store, stream: StreamId, watch_id: i64) {
         self.align(store.rev());
         if self.has_reached(store.rev(), (stream, watch_id)) {
@@ -54,7 +55,8 @@ impl WatchHub {
         }
     }
 
-    /// Periodic word of progress, to those who asked for it and had no event for one interval.
+    /// Sends periodic progress notifications to watchers that set `progress_notify` and had no
+    /// event for one interval.
     pub(super) fn report_progress(&mut self, store: &Store, now: Micros) {
         let mut due = vec![];
         for (id, stream) in &mut self.streams {
@@ -104,7 +106,7 @@ impl WatchHub {
         }
     }
 
-    /// Whether a watcher was told everything that concerns it up to `rev`, and is past its start.
+    /// Whether a watcher is synced and its start revision is at most `rev`.
     fn has_reached(&self, rev: i64, who: WatcherRef) -> bool {
         self.watchers
             .get(&who)
@@ -113,8 +115,8 @@ impl WatchHub {
 }
 
 impl Store {
-    /// The pair under a change's key just before the write that the change is part of (W9); none
-    /// for a put that created the key, or when that revision is compacted.
+    /// The key's previous pair (`prev_kv`). `None` if the change created the key or the previous
+    /// revision is compacted.
     pub(super) fn pair_before(&self, change: &Change) -> Option<KeyValue> {
         let kv = &change.kv;
         let before = kv.mod_revision - 1;

@@ -1,4 +1,4 @@
-//! A store and its leases, as one member has them, for tests of what is applied to both.
+//! A store with its lessor, for tests of requests that affect both.
 
 use bytes::Bytes;
 use mvcc::{Change, Lessor, RangeOptions, Rules, Store, request, txn as txns};
@@ -40,7 +40,7 @@ impl Member {
         found.expect("a range").kvs.pop().map(|kv| kv.value)
     }
 
-    /// All that a refused transaction must leave as it was.
+    /// All the state that a rejected transaction must leave unchanged.
     pub(crate) fn everything(&self) -> impl PartialEq + use<> {
         let entries: Vec<_> = self.store.key_bucket().collect();
         let attached: Vec<_> = self

@@ -1,4 +1,5 @@
-//! Test tables by others lie beside the project, not in it.
+//! Request builders and loading of third-party test tables, which are stored outside the
+//! repository.
 
 #![allow(clippy::disallowed_methods)] // a test reads its tables from real files
 
@@ -7,7 +8,7 @@ pub(crate) mod naive;
 
 use serde_json::Value;
 
-/// The text of a table, or `None` after one line that says it is absent.
+/// Reads a table. If it is absent, prints a notice and returns `None`.
 pub(crate) fn table(name: &str) -> Option<String> {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../../shared/external/");
     let text = std::fs::read_to_string(format!("{path}{name}")).ok();
@@ -17,10 +18,10 @@ pub(crate) fn table(name: &str) -> Option<String> {
     text
 }
 
-/// The cases of a table of lines; its notes are no cases.
+/// The cases of a JSON Lines table, without its notes.
 pub(crate) fn cases(text: &str) -> Vec<Value> {
     let lines = text.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
-    // A case may have a note too, but not only one.
+    // Skip only the lines that contain nothing but a note.
     lines
         .filter(|case| {
             let fields = case.as_object().map_or(0, serde_json::Map::len);

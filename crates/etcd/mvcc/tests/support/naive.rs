@@ -16,10 +16,10 @@ use proto::{Status, error};
 
 type Pairs = BTreeMap<Bytes, KeyValue>;
 
-/// Key, deleted, revision: what a watcher is told.
+/// Watch events as (key, deleted, revision).
 pub(crate) type Told = Vec<(Bytes, bool, i64)>;
 
-/// A revision at a time, each with all its pairs.
+/// The full set of pairs at each revision.
 pub(crate) struct Model {
     rules: Rules,
     states: BTreeMap<i64, Pairs>,
@@ -28,7 +28,7 @@ pub(crate) struct Model {
     pub(crate) leases: BTreeSet<i64>,
 }
 
-/// A write that is under way: all or nothing of it becomes the next revision.
+/// A write in progress, which is committed atomically or discarded.
 struct Draft {
     pairs: Pairs,
     rev: i64,
@@ -48,7 +48,7 @@ fn header(revision: i64) -> Option<ResponseHeader> {
 }
 
 impl Draft {
-    /// What a read sees: one revision more after the first change.
+    /// The revision that a read sees: one higher after the first change.
     fn now(&self) -> i64 {
         self.rev + i64::from(!self.told.is_empty())
     }
@@ -166,7 +166,7 @@ impl Model {
         }
     }
 
-    /// There is no state of its own at revision 0 of a fresh store; it is empty like the first.
+    /// Revision 0 has no separate state; it is empty, like revision 1.
     pub(crate) fn state(&self, rev: i64) -> &Pairs {
         &self.states[&rev.max(1)]
     }
@@ -217,7 +217,7 @@ impl Model {
         Path { succeeded, ops, nested: nested.collect() }
     }
 
-    /// These tests compare for being equal, less or greater by number, and values.
+    /// Evaluates a compare. These tests always give an operand.
     fn holds(&self, compare: &Compare) -> bool {
         let side = |kv: &KeyValue| match &compare.target_union {
             Some(TargetUnion::Version(operand)) => kv.version.cmp(operand),
@@ -300,12 +300,13 @@ impl Model {
     }
 }
 
-/// T6 with lists in place of trees: what a branch puts and deletes, `None` for a key written twice.
+/// A naive duplicate-key check. Returns a branch's puts and deletes, or `None` if a key is written
+/// twice.
 #[allow(clippy::type_complexity)] // two lists
 pub(crate) fn written(ops: &[RequestOp]) -> Option<(Vec<Bytes>, Vec<(Bytes, Bytes)>)> {
     let (mut puts, mut deletes) = (vec![], vec![]);
     let clash = |puts: &[Bytes], deletes: &[(Bytes, Bytes)], key: &Bytes| {
-        // An endless delete is not seen.
+        // Open-ended deletes are ignored, as in etcd.
         let hit = |(first, end): &(Bytes, Bytes)| end != "\0" && inside(key, first, end);
         puts.contains(key) || deletes.iter().any(hit)
     };

@@ -19,13 +19,13 @@ pub(crate) fn subject(common_name: &str, usage: Usage) -> Subject<'_> {
 }
 
 impl Owner {
-    /// One that signs itself.
+    /// A self-signed certificate.
     pub(crate) fn root(seed: &str, subject: &Subject<'_>) -> Owner {
         let key = PrivateKey::from_seed(seed.as_bytes());
         Owner::new(&issue(subject, &key.public_key(), Issuer::Own(&key)), key)
     }
 
-    /// One that this one signs.
+    /// A certificate signed by this one.
     pub(crate) fn issue(&self, seed: &str, subject: &Subject<'_>) -> Owner {
         let key = PrivateKey::from_seed(seed.as_bytes());
         let issuer = Issuer::Authority(&self.certificate, &self.key);

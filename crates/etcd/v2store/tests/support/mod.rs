@@ -1,11 +1,11 @@
-//! Test tables by others lie beside the project, not in it.
+//! Loads third-party test tables, which are stored outside the repository.
 
 #![allow(clippy::disallowed_methods)] // a test reads its tables from real files
 
 use serde_json::Value;
 
-/// The cases of a table of lines without its notes; none, after one line that says so, when the
-/// table is absent.
+/// The cases of a JSON Lines table, without its notes. If it is absent, prints a notice and returns
+/// none.
 pub(crate) fn cases(name: &str) -> Vec<Value> {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../../shared/external/");
     let Ok(text) = std::fs::read_to_string(format!("{path}{name}")) else {

@@ -1,5 +1,5 @@
-//! The progress bar (cheggaaa/pb v1) as it is where the width of the terminal is not known: numbers
-//! only, each time over the last ones.
+//! The progress bar (cheggaaa/pb v1) as it appears when the terminal width is unknown: numbers
+//! only, overwritten in place.
 
 use crate::process::Invocation;
 
@@ -10,10 +10,10 @@ pub(super) struct Bar<'i, 'a> {
     invocation: &'i Invocation<'a>,
     total: u64,
     current: u64,
-    /// It counts seconds by itself, and is over after the last one.
+    /// It counts seconds rather than requests, and finishes after the last one.
     timed: bool,
     started_us: u64,
-    /// What was shown last, and when that had changed.
+    /// The last count shown, and when it changed.
     shown: u64,
     changed_us: u64,
     next_us: u64,
@@ -21,12 +21,12 @@ pub(super) struct Bar<'i, 'a> {
 }
 
 impl<'i, 'a> Bar<'i, 'a> {
-    /// Of so many seconds.
+    /// A bar that runs for `total_s` seconds.
     pub(super) fn timed(invocation: &'i Invocation<'a>, total_s: u64) -> Self {
         Bar { timed: true, ..Bar::counted(invocation, total_s) }
     }
 
-    /// Of so many requests.
+    /// A bar that counts `total` requests.
     pub(super) fn counted(invocation: &'i Invocation<'a>, total: u64) -> Self {
         let now_us = invocation.system.now_us();
         let bar = Bar {
@@ -51,12 +51,12 @@ impl<'i, 'a> Bar<'i, 'a> {
         }
     }
 
-    /// When it wants to be looked after again.
+    /// The time of the next refresh.
     pub(super) fn next_us(&self) -> Option<u64> {
         (!self.finished).then_some(self.next_us)
     }
 
-    /// Shows what is due.
+    /// Prints the refreshes that are due.
     pub(super) fn look(&mut self, now_us: u64) {
         while !self.finished && self.next_us <= now_us {
             let at_us = self.next_us;
@@ -92,7 +92,7 @@ impl<'i, 'a> Bar<'i, 'a> {
         self.invocation.stdout(format!("\r {current} / {total}{percent:>8}%{time}"));
     }
 
-    /// What is left at the pace so far; whole seconds, nothing for less than one.
+    /// The estimated time remaining in whole seconds; empty if less than one.
     fn time_left(&self, now_us: u64) -> String {
         if self.current == 0 {
             return String::new();

@@ -1,8 +1,7 @@
-//! Writes from many clients at once: a queue as long as there are clients, filled at a pace, emptied by
-//! whoever is idle.
+//! A load generator: puts enter a queue with one slot per client at a set pace, and idle clients
+//! send them.
 //!
-//! Only clients with a request under way are polled, so that a thousand of them cost no more than what
-//! they do.
+//! Only clients with a request in flight are polled, so idle ones cost nothing.
 
 use std::collections::VecDeque;
 use std::future::poll_fn;
@@ -17,12 +16,12 @@ use super::report::Report;
 use crate::client::{Client, ClientError, Deadline, Retry, encode};
 use crate::system::{LocalFuture, System};
 
-/// How writes follow each other.
+/// The schedule of the writes.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Pace {
-    /// So many a second for so long.
+    /// A fixed rate for a fixed duration.
     Rate { per_s: u64, duration_us: u64 },
-    /// So many, as fast as they are taken.
+    /// A fixed number of writes, as fast as possible.
     Count(u64),
 }
 
@@ -38,7 +37,7 @@ pub(super) struct Load<'l, 'a> {
     clients: &'l [Client<'a>],
     prefix: &'l str,
     value: Bytes,
-    /// Its first bytes are drawn for each write, the rest stay.
+    /// The key buffer. Its first bytes are randomised for each write.
     key: Vec<u8>,
     source: Source,
     waiting: VecDeque<Bytes>,
@@ -51,7 +50,7 @@ pub(super) struct Load<'l, 'a> {
 /// When the next write is made.
 #[derive(Debug)]
 enum Source {
-    /// A bucket of one token: the time at which the next one is there, in nanoseconds.
+    /// A token bucket of size one. `next_ns` is when the next token is available.
     Rate {
         next_ns: u64,
         step_ns: u64,
@@ -87,7 +86,7 @@ impl Source {
 
     fn take(&mut self, now_us: u64) {
         match self {
-            // A token that came while nobody took it is there at once, but only one.
+            // At most one unused token accumulates.
             Source::Rate { next_ns, step_ns, .. } => {
                 *next_ns = (*next_ns + *step_ns).max(now_us * 1_000);
             }
@@ -97,7 +96,7 @@ impl Source {
 }
 
 impl<'l, 'a> Load<'l, 'a> {
-    /// `sizes` are those of the key behind the prefix and of the value, in bytes.
+    /// The sizes, in bytes, are those of the key without its prefix and of the value.
     pub(super) fn new(
         system: &'a dyn System,
         clients: &'l [Client<'a>],
@@ -133,7 +132,7 @@ impl<'l, 'a> Load<'l, 'a> {
                 if over && self.active.is_empty() {
                     return Poll::Ready(());
                 }
-                // What was just sent must be polled once, or nothing will come of it.
+                // A new request must be polled once to start.
                 if !ended && !sent && self.wait(context, bar).is_pending() {
                     return Poll::Pending;
                 }
@@ -144,7 +143,7 @@ impl<'l, 'a> Load<'l, 'a> {
         self.report
     }
 
-    /// Whether a request has come to its end.
+    /// Polls the requests in flight and returns whether any completed.
     fn poll_active(
         &mut self,
         context: &mut Context<'_>,
@@ -165,7 +164,7 @@ impl<'l, 'a> Load<'l, 'a> {
         self.active.len() < before
     }
 
-    /// Puts what is due into the queue, which is as long as there are clients.
+    /// Queues the writes that are due, up to one per client.
     fn produce(&mut self, now_us: u64) {
         while self.waiting.len() < self.clients.len()
             && self.source.next_us().is_some_and(|at_us| at_us <= now_us)
@@ -176,7 +175,8 @@ impl<'l, 'a> Load<'l, 'a> {
         }
     }
 
-    /// A write with a key of its own: a number as Go's `binary.PutVarint` has it, over the last one.
+    /// A put with a random key: a number in Go's `binary.PutVarint` encoding overwrites the last
+    /// one.
     fn draw(&mut self) -> Bytes {
         let mut number = (self.system.random_u64() >> 1) << 1;
         for byte in &mut self.key {

@@ -1,5 +1,5 @@
-//! `etcdctl check perf|datascale`: loads a cluster with writes and judges how it bore them
-//! (`ctlv3/command/check.go`). All time is the host's, which in the lab is virtual.
+//! `etcdctl check perf|datascale`: puts a cluster under write load and evaluates the result
+//! (`ctlv3/command/check.go`). Times come from the host, so they are virtual in the lab.
 
 mod bar;
 mod load;
@@ -26,11 +26,11 @@ use report::Report;
 
 /// How long `perf` writes.
 const DURATION_S: u64 = 60;
-/// Time limit of what comes after the writes.
+/// The timeout of the clean-up requests.
 const AFTERWARDS_NS: i64 = 30_000_000_000;
-/// What the metric is called that `datascale` reads.
+/// The metric that `datascale` reads.
 const MEMORY: &str = "process_resident_memory_bytes";
-/// What `datascale` calls a megabyte.
+/// The megabyte that `datascale` reports in.
 const MB: u64 = 1024 * 1024;
 /// Short and long names of the loads.
 const LOADS: [[&str; 2]; 4] = [["s", "small"], ["m", "medium"], ["l", "large"], ["xl", "xLarge"]];
@@ -41,11 +41,11 @@ const RATES: [u64; 4] = [150, 1_000, 8_000, 15_000];
 /// Keys that `datascale` writes, by load.
 const KEYS: [u64; 4] = [10_000, 100_000, 1_000_000, 3_000_000];
 
-/// What a request may take, and how much requests may differ.
+/// The limits on the slowest request and on the standard deviation.
 const SLOWEST_US_MAX: u64 = 500_000;
 const STDDEV_US_MAX: u64 = 100_000;
 
-/// Which load was asked for, as a place in the tables.
+/// The index of `--load` in the tables above.
 fn load_of(invocation: &Invocation<'_>) -> Result<usize, Exit> {
     let load = invocation.flags.text("load");
     let found = LOADS.iter().position(|names| names.contains(&load));
@@ -100,7 +100,7 @@ pub(super) async fn datascale(mut invocation: Invocation<'_>) -> Result<(), Exit
     Ok(())
 }
 
-/// What `perf` says of the figures: the limits are etcd's.
+/// The result of `perf`, using etcd's limits.
 struct Verdict {
     text: String,
     passed: bool,
@@ -109,7 +109,7 @@ struct Verdict {
 impl Verdict {
     fn of(report: &Report, rate: u64) -> Verdict {
         let fast = report.keeps_up_with(rate);
-        // etcd shows the next whole number.
+        // etcd rounds down and adds one.
         let shown = report.per_second() + 1;
         let throughput = match fast {
             true => format!("PASS: Throughput is {shown} writes/s\n"),
@@ -130,7 +130,7 @@ impl Verdict {
     }
 }
 
-/// One run: clients with connections of their own, and the keys that they write.
+/// One run: its clients, each with a separate connection, and their key prefix.
 struct Test<'i, 'a> {
     invocation: &'i Invocation<'a>,
     clients: Vec<Client<'a>>,
@@ -159,7 +159,7 @@ impl<'i, 'a> Test<'i, 'a> {
         with_prefix(Bytes::from(self.prefix.clone()))
     }
 
-    /// Keys of an earlier run would be deleted by this one.
+    /// Fails if the prefix has keys, because the clean-up would delete them.
     async fn refuse_keys(&self, deadline: Deadline) -> Result<(), Exit> {
         let (key, range_end) = self.range();
         let request = RangeRequest { key, range_end, limit: 1, ..RangeRequest::default() };
@@ -174,7 +174,7 @@ impl<'i, 'a> Test<'i, 'a> {
         Err(Exit::bad_input(format!("prefix {quoted} has keys. {hint}")))
     }
 
-    /// Deletes what was written and, where it is asked for, what is left of it.
+    /// Deletes the written keys, then compacts and defragments if requested.
     async fn clean_up(&self) -> Result<(), Exit> {
         let (invocation, client) = (self.invocation, &self.clients[0]);
         let deadline = || Deadline::after_ns(invocation.system, AFTERWARDS_NS);
@@ -205,7 +205,7 @@ impl<'i, 'a> Test<'i, 'a> {
         Ok(())
     }
 
-    /// The memory that the first endpoint says it takes.
+    /// The resident memory that the first endpoint reports.
     async fn memory_bytes(&self, when: &str) -> Result<u64, Exit> {
         let found = match self.metrics().await {
             Ok(page) => {

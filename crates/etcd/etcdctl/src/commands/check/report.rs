@@ -1,4 +1,4 @@
-//! What came of many requests (`pkg/report`).
+//! Latency and error statistics of a load test (`pkg/report`).
 
 use std::collections::BTreeMap;
 
@@ -38,7 +38,7 @@ impl Report {
         self.times_us.iter().copied().max().unwrap_or(0)
     }
 
-    /// The standard deviation, rounded. Whole numbers, as no two machines may differ.
+    /// The standard deviation, rounded. Integer arithmetic keeps it identical on all machines.
     pub(super) fn stddev_us(&self) -> u64 {
         let count = self.times_us.len() as u128;
         let times = || self.times_us.iter().map(|us| u128::from(*us));
@@ -64,7 +64,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn figures_are_of_what_succeeded() {
+    fn statistics_cover_only_successful_requests() {
         let mut report = Report { total_us: 2_000_000, ..Report::default() };
         assert_eq!((report.slowest_us(), report.stddev_us(), report.per_second()), (0, 0, 0));
         [1_000, 3_000].into_iter().for_each(|us| report.add(us, None));

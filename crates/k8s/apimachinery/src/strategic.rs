@@ -69,7 +69,7 @@ enum Schema {
 
 /// How a field is patched.
 struct Meta {
-    /// Of the field, or of the elements of a list.
+    /// The schema of the field, or of its elements if it is a list.
     schema: Schema,
     strategy: Strategy,
     retain_keys: bool,

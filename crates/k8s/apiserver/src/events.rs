@@ -15,7 +15,7 @@ pub(crate) const GROUP: &str = "events.k8s.io";
 const NEWER: &str = "events.k8s.io/v1";
 const PATH: &str = "/apis/events.k8s.io/v1/";
 
-/// The same request for the older form, if it is for the newer one.
+/// Rewrites an `events.k8s.io` request for core `v1`. `None` for other requests.
 pub(crate) fn older(request: &Request) -> Option<Outcome<Request>> {
     let rest = request.path.strip_prefix(PATH)?;
     if request.is_set("watch") {

@@ -21,7 +21,7 @@ const KIND: &str = "Kind is a string value representing the REST resource this o
 const METADATA: &str = "Standard object's metadata. More info: \
     https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#metadata";
 
-/// Of built-in kinds.
+/// Descriptions of built-in kinds.
 const DESCRIPTIONS: [(&str, &str); 1] = [("Lease", "Lease defines a lease concept.")];
 
 /// The version of a group as its path names it: `apis/apps/v1`.

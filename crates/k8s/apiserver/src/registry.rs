@@ -49,7 +49,7 @@ pub(crate) struct Resource {
     pub(crate) scale: Option<ScalePaths>,
     /// Fields that a field selector may name, beside name and namespace.
     pub(crate) selectable: Vec<String>,
-    /// Of custom resources; null for the others.
+    /// The schema of a custom resource; null for built-in ones.
     pub(crate) schema: Value,
     pub(crate) cache: Rc<Cache>,
     /// The `generation` of its CRD.

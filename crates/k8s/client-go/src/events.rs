@@ -50,7 +50,7 @@ impl<'a> Event<'a> {
         Event { about, by, reason, message, field: "", node: "" }
     }
 
-    /// Of a field of the object, such as `spec.containers{nginx}`.
+    /// Sets the field path, such as `spec.containers{nginx}`.
     pub fn of_field(self, field: &'a str) -> Event<'a> {
         Event { field, ..self }
     }

@@ -198,7 +198,7 @@ mod tests {
         let late = late.expect("it has failed");
         assert_eq!((late.status, late.reason), ("False", TIMED_OUT));
         assert_eq!(late.message, "ReplicaSet \"web-1\" has timed out progressing.");
-        // It has moved at the last moment.
+        // Progress at the last moment prevents the timeout.
         let moved = json!({ "replicas": 3, "updatedReplicas": 1, "readyReplicas": 1 });
         assert_eq!(reason(&stuck, &moved, LATE_US + 1), Some("ReplicaSetUpdated"));
         let mut patient = stuck.clone();

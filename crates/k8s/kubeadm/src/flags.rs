@@ -22,7 +22,7 @@ const fn list(name: &'static str, usage: &'static str) -> Spec {
     Spec::new(name, Kind::Slice, "", usage)
 }
 
-/// Those of every command.
+/// The global flags.
 pub(crate) static GLOBAL: [Spec; 3] = [
     text(
         "rootfs",

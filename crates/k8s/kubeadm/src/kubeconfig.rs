@@ -21,7 +21,7 @@ pub(crate) struct Spec {
     /// Empty for the node.
     user: &'static str,
     organization: &'static str,
-    /// It calls the API server of its own machine.
+    /// Whether it points at the local API server.
     is_local: bool,
 }
 

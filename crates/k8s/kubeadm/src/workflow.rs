@@ -72,7 +72,7 @@ pub(crate) fn check_names<D>(phases: &'static [Phase<D>], names: &[String]) -> O
     }
 }
 
-/// All phases with what each does, as the command's help lists them.
+/// The list of phases in a command's help.
 pub(crate) fn listing<D>(phases: &'static [Phase<D>], command: &str) -> String {
     let mut lines: Vec<(usize, String, &str)> = Vec::new();
     for phase in phases.iter().filter(|phase| !phase.is_hidden()) {

@@ -140,14 +140,14 @@ pub(crate) fn revise(place: &Place<'_>, before: &Value, object: &mut Value) -> R
     }
 }
 
-/// Cleans up behind an object that has changed.
+/// Updates allocations after an object has changed.
 pub(crate) async fn changed(place: &Place<'_>, before: &Value, object: &Value) {
     if object["kind"] == "Service" {
         services::changed(place, before, object).await;
     }
 }
 
-/// Cleans up behind an object that is gone.
+/// Releases the allocations of a deleted object.
 pub(crate) async fn end(place: &Place<'_>, object: &Value) {
     if object["kind"] == "Service" {
         services::end(place, object).await;

@@ -23,7 +23,7 @@ const KEY: Bytes = Bytes::from_static(b"compact_rev_key");
 /// The state that a server saw in the previous round.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct Seen {
-    /// Of the key.
+    /// The version of `compact_rev_key`.
     version: i64,
     revision: i64,
 }

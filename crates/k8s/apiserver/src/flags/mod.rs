@@ -10,7 +10,7 @@ use crate::authz::Mode;
 
 const PROTOBUF: &str = "application/vnd.kubernetes.protobuf";
 
-/// Those that have an effect.
+/// The flags that have an effect.
 const OWN: &[Spec] = &[
     Spec::new("advertise-address", Kind::Text, "", ""),
     Spec::new("authorization-mode", Kind::Slice, "AlwaysAllow", ""),

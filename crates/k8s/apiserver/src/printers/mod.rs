@@ -18,8 +18,8 @@ use apimachinery::age::{human, parse_time};
 
 use crate::registry::Column;
 
-/// A line for each kind: its columns behind the name. `_` is a space, `#` an integer, `?` a boolean, and `+` a column
-/// that only `-o wide` shows.
+/// One line per kind, with the columns that follow the name. `_` is a space, `#` an integer, `?` a
+/// boolean, and `+` a column that only `-o wide` shows.
 const COLUMNS: &str = "\
 APIService Service Available Age
 CSIDriver AttachRequired? PodInfoOnMount? StorageCapacity? TokenRequests RequiresRepublish? Modes Age

@@ -1,4 +1,4 @@
-//! What the tests of several modules share.
+//! Shared test helpers.
 
 pub(crate) mod bench;
 pub(crate) mod measured;

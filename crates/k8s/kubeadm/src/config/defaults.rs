@@ -147,7 +147,7 @@ impl Config {
         }
     }
 
-    /// The version that a label such as `stable-1` stands for: the newest that the lab has.
+    /// Resolves a label such as `stable-1` to the lab's version.
     pub(crate) fn settle_version(&mut self) -> Result<(), String> {
         let wanted = text(&self.cluster["kubernetesVersion"]);
         let version = check::version(&wanted)?;

@@ -73,7 +73,7 @@ pub(crate) struct Container {
     pub(crate) id: String,
     pub(crate) wish: Wish,
     pub(crate) root: Rc<Root>,
-    /// Of its first process.
+    /// The pid of its init process.
     pub(crate) pid: u32,
     /// The path of its log on the machine.
     pub(crate) log: ByteString,

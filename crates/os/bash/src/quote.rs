@@ -1,4 +1,4 @@
-//! Texts as the shell writes them, so that it reads the same ones back.
+//! Quotes strings so that the shell reads them back unchanged.
 
 /// Characters that mean something to the shell.
 const SPECIAL: &str = " \t\n'\"\\|&;()<>!{}*[]?^$`";
@@ -47,7 +47,7 @@ pub(crate) fn word(text: &str) -> String {
     }
 }
 
-/// The same of a word that may be empty.
+/// Like [`word`], but also quotes an empty word.
 pub(crate) fn word_or_empty(text: &str) -> String {
     if text.is_empty() { "''".into() } else { word(text) }
 }
@@ -72,7 +72,7 @@ pub(crate) fn double(text: &str) -> String {
     out + "\""
 }
 
-/// The index of an array by text.
+/// Quotes the key of an associative array.
 pub(crate) fn key(text: &str) -> String {
     if text.is_empty() || is_special(text) || text.contains(is_control) {
         return double(text);

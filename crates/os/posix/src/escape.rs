@@ -2,7 +2,7 @@
 
 use crate::bytes::uncarry;
 
-/// Who asks: they differ in octal digits and in what `\c` does.
+/// The escape dialect. Dialects differ in octal escapes and in the meaning of `\c`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Style {
     /// `printf FORMAT`: `\101`.
@@ -13,14 +13,14 @@ pub enum Style {
     Ansi,
 }
 
-/// What [`unescape`] made.
+/// The result of [`unescape`].
 pub struct Unescaped {
     pub bytes: Vec<u8>,
     /// A `\c` was met: nothing more is to be printed.
     pub stop: bool,
 }
 
-/// Replaces escapes by the bytes that they stand for; unknown ones stay as they are.
+/// Decodes escapes. Unknown ones are left unchanged.
 pub fn unescape(text: &str, style: Style) -> Unescaped {
     let bytes = &uncarry(text);
     let (mut out, mut at) = (Vec::new(), 0);

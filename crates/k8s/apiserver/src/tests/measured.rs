@@ -1,4 +1,4 @@
-//! What a real API server has written, for tests; it lies beside the repository and may be missing.
+//! Test data recorded from a real API server. It is outside the repository and may be missing.
 
 use apimachinery::{Value, protobuf};
 use proto::base64::decode_padded;
@@ -24,8 +24,8 @@ pub(crate) fn objects() -> Vec<(String, Value)> {
     text.lines().filter_map(row).collect()
 }
 
-/// What is at other places in two objects than in the other: path, real value, own value. Times, numbers of versions
-/// and who has written what are passed over.
+/// Collects the differences between two objects as path, real value and our value. Ignores
+/// timestamps, UIDs and resource versions.
 pub(crate) fn differences(real: &Value, own: &Value, path: &str, found: &mut Vec<String>) {
     const PASSING: [&str; 5] =
         ["creationTimestamp", "uid", "time", "lastTransitionTime", "resourceVersion"];

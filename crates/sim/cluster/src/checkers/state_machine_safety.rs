@@ -1,5 +1,5 @@
 //! State Machine Safety (Raft paper, figure 3): no two members apply different entries at the same
-//! index. A restarted member applies its log again and is held to the same.
+//! index. This also covers a restarted member that reapplies its log.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! One client of the API: it asks, waits for the answer or its own time-out, pauses, and asks again.
+//! One API client: it sends a request, waits for the response or a timeout, pauses, and repeats.
 
 use bytes::Bytes;
 use prost::Message;
@@ -25,7 +25,7 @@ pub(crate) struct Client {
     user: User,
     weights: Vec<u64>,
     pause_us: Micros,
-    /// The endpoint it likes best.
+    /// Its preferred endpoint.
     home: Option<String>,
     state: State,
 }

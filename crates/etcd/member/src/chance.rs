@@ -56,15 +56,15 @@ mod tests {
     /// These numbers must never change, or a seed would no longer reproduce its run.
     #[test]
     fn draws_are_pinned() {
-        let first = draw(1, Purpose::Latency, 2, 3);
-        assert_eq!(first, draw(1, Purpose::Latency, 2, 3));
-        let others = [
-            draw(2, Purpose::Latency, 2, 3),
-            draw(1, Purpose::Loss, 2, 3),
-            draw(1, Purpose::Latency, 3, 3),
-            draw(1, Purpose::Latency, 2, 4),
-        ];
-        assert!(others.iter().all(|other| *other != first));
+        for ((seed, purpose, who, number), expected) in [
+            ((1, Purpose::Latency, 2, 3), 0x6b279daa46daffdc),
+            ((2, Purpose::Latency, 2, 3), 0x1eb6a53ef38436a9),
+            ((1, Purpose::Loss, 2, 3), 0x628bbbc0cd4dffbf),
+            ((1, Purpose::Latency, 3, 3), 0x02215b08a9d6507c),
+            ((1, Purpose::Latency, 2, 4), 0x1fe2ee289807d8ad),
+        ] {
+            assert_eq!(draw(seed, purpose, who, number), expected);
+        }
     }
 
     #[test]

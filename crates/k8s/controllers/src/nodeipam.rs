@@ -2,8 +2,8 @@
 //!
 //! Left out: node mask sizes other than `/24` and `/64`.
 
+use core::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::cell::Cell;
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 use apimachinery::Value;
 use client_go::{Api, Flags, meta, record};

@@ -153,8 +153,8 @@ impl World {
         self.network.options.loss_ppm = 0;
     }
 
-    /// What follows a start. Between its first writes the process may die, before it has said a word to
-    /// anybody; then what else it did is void. Tells whether it lives.
+    /// May crash a starting process between its first writes, before it sends any message. Its
+    /// other outputs are then discarded. Returns whether it survives.
     pub(crate) fn outlives_start(&mut self, time: Micros, actor: u16, outputs: &[Output]) -> bool {
         let percent = u64::from(self.options.crash_at_start_percent);
         let first = outputs.iter().find_map(|output| match output {

@@ -3,7 +3,7 @@
 use super::datadriven::{self, Case};
 use super::known::Known;
 
-/// The tables of one folder, by name; `None` after one line that says they are absent.
+/// The tables of one directory, by name. Prints a notice and returns `None` if they are absent.
 pub(crate) fn tables(folder: &str) -> Option<Vec<(String, Vec<Case>)>> {
     let dir = test_support::external_path(&format!("raft-datadriven/{folder}"))?;
     let folder_entries = std::fs::read_dir(&dir).expect("a readable directory");

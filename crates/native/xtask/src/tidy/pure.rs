@@ -46,6 +46,10 @@ const FLOATS: &[(&str, &str)] = &[
         "Prometheus' numbers are doubles: display only",
     ),
     ("crates/etcd/etcdctl/src/commands/check/mod.rs", "the same numbers, read back"),
+    (
+        "crates/os/systemd/src/service.rs",
+        "time spans such as 1.5s; IEEE products are the same everywhere",
+    ),
     ("crates/os/tools/src/dd.rs", "the rate that dd prints: display only"),
     ("crates/os/tools/src/sort.rs", "sort -g compares doubles, which is the same everywhere"),
     ("crates/os/tools/src/awk/", "awk's numbers are doubles; IEEE sums are the same everywhere"),

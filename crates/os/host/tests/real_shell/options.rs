@@ -101,7 +101,8 @@ fn every_option_of_a_real_tool_is_in_a_table() {
     for tool in TOOLS {
         let Words::Options(options) = tool.words else { continue };
         let name = tool.names[0];
-        // Debian's awk is mawk; its pagers tell of themselves in a pager; what BSD has, others name otherwise.
+        // Not comparable: Debian's awk is mawk, `less` shows its help in a pager, and the others
+        // differ between implementations.
         if ["awk", "less", "hostname", "clear", "which"].contains(&name) {
             continue;
         }

@@ -1,0 +1,32 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ci-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  test:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    # The tests compare the lab with Debian 12's etcd, bash and coreutils. Running as root lets
+    # `cargo xtask test` install Chromium, chromedriver and etcd with apt.
+    container:
+      image: rust:1.92-bookworm
+      options: --init --shm-size=2g
+    steps:
+      - uses: actions/checkout@v4
+      - name: Let git read a checkout that belongs to another user
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      # The accessibility tests fetch axe-core with npm.
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+      - run: .ci/run

@@ -19,7 +19,7 @@ jobs:
     # The tests compare the lab with Debian 12's etcd, bash and coreutils. Running as root lets
     # `cargo xtask test` install Chromium, chromedriver and etcd with apt.
     container:
-      image: rust:1.92-bookworm
+      image: rust:1.95-bookworm
       options: --init --shm-size=2g
     steps:
       - uses: actions/checkout@v4

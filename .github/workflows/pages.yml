@@ -22,8 +22,8 @@ jobs:
       # The same version as in ci.yml. The size budgets depend on the compiler.
       - name: Install Rust
         run: |
-          rustup toolchain install 1.92 --profile minimal --target wasm32-unknown-unknown
-          rustup default 1.92
+          rustup toolchain install 1.95 --profile minimal --target wasm32-unknown-unknown
+          rustup default 1.95
       - run: cargo xtask build
       - uses: actions/upload-pages-artifact@v3
         with:

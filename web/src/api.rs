@@ -1,4 +1,4 @@
-//! `window.etcdlab`: the page API, as `web/PAGE-API.md` documents it.
+//! `window.etcdlab`: the page API, as `docs/page-api.md` documents it.
 
 use crate::lab::Lab;
 use crate::measure::Load;

@@ -1,77 +1,139 @@
-//! `--name value` and `--name=value` arguments.
+//! Argument definitions and value parsers that several subcommands share.
 
-use std::collections::BTreeMap;
+use std::ffi::OsString;
 
+use clap::{Arg, ArgMatches, Command, value_parser};
 use lab::{Micros, SessionOptions, parse_time_us};
+use proto::Profile;
 
-/// Named values and what is left over.
-#[derive(Default)]
-pub(crate) struct Args {
-    named: BTreeMap<String, String>,
-    pub(crate) rest: Vec<String>,
+/// The lower-case `usage:` is part of the output that stays backward compatible.
+const HELP_TEMPLATE: &str = "{about}\n\nusage: {usage}\n\n{all-args}{after-help}";
+
+/// The names of all options that are declared with [`switch`].
+const SWITCHES: [&str; 4] = ["v2", "machines", "upgrades", "kubernetes"];
+
+/// The names of the options in [`session_args`].
+pub(crate) const SESSION_ARGS: [&str; 5] = ["members", "profile", "seed", "v2", "quota"];
+
+/// A command with the program's help layout. If an option is repeated, the last value counts.
+pub(crate) fn command(name: &'static str, about: &'static str) -> Command {
+    Command::new(name)
+        .about(about)
+        .help_template(HELP_TEMPLATE)
+        .args_override_self(true)
+        .disable_help_subcommand(true)
 }
 
-impl Args {
-    /// Takes the words apart; only `known` names are allowed.
-    pub(crate) fn parse(words: &[String], known: &[&str]) -> Result<Args, String> {
-        let mut args = Args::default();
-        let mut words = words.iter();
-        while let Some(word) = words.next() {
-            let Some(flag) = word.strip_prefix("--") else {
-                args.rest.push(word.clone());
-                continue;
-            };
-            let (name, value) = match flag.split_once('=') {
-                Some((name, value)) => (name, Some(value.to_string())),
-                None => (flag, None),
-            };
-            if !known.contains(&name) {
-                return Err(format!("unknown flag --{name}"));
-            }
-            let value = value.or_else(|| words.next().cloned());
-            let value = value.ok_or_else(|| format!("flag --{name} needs a value"))?;
-            args.named.insert(name.to_string(), value);
+/// An option with a text value.
+pub(crate) fn option(name: &'static str, value_name: &'static str, help: &'static str) -> Arg {
+    Arg::new(name).long(name).value_name(value_name).help(help)
+}
+
+/// An option with a `u64` value.
+pub(crate) fn number(name: &'static str, help: &'static str) -> Arg {
+    option(name, "N", help).value_parser(value_parser!(u64))
+}
+
+/// An option with a virtual time such as `60s`, parsed to [`Micros`].
+pub(crate) fn time(name: &'static str, help: &'static str) -> Arg {
+    option(name, "TIME", help).value_parser(|text: &str| -> Result<Micros, &str> {
+        parse_time_us(text).ok_or("expected a time such as 60s or 2500ms")
+    })
+}
+
+/// A `bool` option. It may be followed by a number: 0 for off, any other for on.
+pub(crate) fn switch(name: &'static str, help: &'static str) -> Arg {
+    debug_assert!(SWITCHES.contains(&name));
+    option(name, "0|1", help)
+        .num_args(0..=1)
+        .require_equals(true)
+        .default_missing_value("1")
+        .default_value("0")
+        .hide_default_value(true)
+        .value_parser(|text: &str| text.parse::<u64>().map(|n| n != 0).or(Err("expected 0 or 1")))
+}
+
+/// Rewrites `--v2 1` to `--v2=1`, for every switch. clap cannot make an optional value depend on
+/// its form, and would take the file name in `sh --v2 script.sh` as the value.
+pub(crate) fn attach_switch_values(words: impl Iterator<Item = OsString>) -> Vec<OsString> {
+    let is_switch = |word: &OsString| {
+        let name = word.to_str().and_then(|word| word.strip_prefix("--"));
+        name.is_some_and(|name| SWITCHES.contains(&name))
+    };
+    let is_number = |word: &OsString| word.to_str().is_some_and(|w| w.parse::<u64>().is_ok());
+    let mut joined: Vec<OsString> = Vec::new();
+    for word in words {
+        match joined.last_mut() {
+            Some(last) if is_switch(last) && is_number(&word) => last.extend(["=".into(), word]),
+            _ => joined.push(word),
         }
-        Ok(args)
     }
+    joined
+}
 
-    pub(crate) fn text(&self, name: &str) -> Option<&str> {
-        self.named.get(name).map(String::as_str)
+/// `--profile`. The full version of a profile, such as `3.5.1`, is an alias for its name, `3.5`.
+/// Other values pass unchanged, because each subcommand reports an unknown profile in its own way.
+pub(crate) fn profile(help: &'static str) -> Arg {
+    option("profile", "VERSION", help).value_parser(|text: &str| {
+        let version = text.strip_prefix('v').unwrap_or(text);
+        let mut profiles = Profile::ALL.into_iter();
+        let found = profiles.find(|it| [it.version(), it.minor_version()].contains(&version));
+        Ok::<String, String>(found.map_or(text, |it| it.minor_version()).to_string())
+    })
+}
+
+pub(crate) fn members() -> Arg {
+    option("members", "N", "Number of etcd members, 1 to 7")
+        .value_parser(value_parser!(u32))
+        .default_value("3")
+}
+
+/// The options that describe a new cluster. [`session_options`] reads them.
+pub(crate) fn session_args() -> [Arg; 5] {
+    [
+        members(),
+        profile("etcd release, 3.3 to 3.7").default_value("3.4"),
+        number("seed", "Random seed; the same seed gives the same run").default_value("1"),
+        switch("v2", "Enable the v2 API"),
+        option("quota", "BYTES", "Backend quota of each member; 0 is etcd's default")
+            .value_parser(value_parser!(i64).range(0..))
+            .default_value("0"),
+    ]
+}
+
+pub(crate) fn session_options(matches: &ArgMatches) -> SessionOptions {
+    SessionOptions {
+        seed: value(matches, "seed"),
+        members: value(matches, "members"),
+        profile: value(matches, "profile"),
+        v2: value(matches, "v2"),
+        quota_backend_bytes: value(matches, "quota"),
+        ..SessionOptions::default()
     }
+}
 
-    pub(crate) fn number(&self, name: &str, default: u64) -> Result<u64, String> {
-        match self.named.get(name) {
-            None => Ok(default),
-            Some(text) => text.parse().map_err(|_| format!("--{name}: '{text}' is not a number")),
-        }
-    }
+/// The value of an argument that is required or has a default.
+pub(crate) fn value<T: Clone + Send + Sync + 'static>(matches: &ArgMatches, name: &str) -> T {
+    matches.get_one::<T>(name).expect("the argument is required or has a default").clone()
+}
 
-    /// A virtual time such as `60s`.
-    pub(crate) fn time_us(&self, name: &str) -> Result<Option<Micros>, String> {
-        let Some(text) = self.named.get(name) else { return Ok(None) };
-        let time = parse_time_us(text);
-        time.map(Some).ok_or_else(|| format!("--{name}: '{text}' is not a time such as 60s"))
-    }
+/// The value of an optional text argument.
+pub(crate) fn text<'m>(matches: &'m ArgMatches, name: &str) -> Option<&'m str> {
+    matches.get_one::<String>(name).map(String::as_str)
+}
 
-    /// Seed, members and profile.
-    pub(crate) fn session(&self) -> Result<SessionOptions, String> {
-        let default = SessionOptions::default();
-        let members = self.number("members", u64::from(default.members))?;
-        Ok(SessionOptions {
-            seed: self.number("seed", default.seed)?,
-            members: u32::try_from(members).map_err(|_| format!("--members: {members}"))?,
-            profile: self.text("profile").unwrap_or(&default.profile).to_string(),
-            v2: self.number("v2", 0)? != 0,
-            quota_backend_bytes: i64::try_from(self.number("quota", 0)?)
-                .map_err(|_| "--quota: that is more than a disk can hold".to_string())?,
-            ..default
-        })
-    }
+/// All values of a text argument that can have several.
+pub(crate) fn values(matches: &ArgMatches, name: &str) -> Vec<String> {
+    matches.get_many::<String>(name).into_iter().flatten().cloned().collect()
+}
 
-    pub(crate) fn no_rest(&self) -> Result<(), String> {
-        match self.rest.first() {
-            None => Ok(()),
-            Some(word) => Err(format!("unexpected argument '{word}'")),
-        }
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn defaults_match_those_of_the_page() {
+        let matches = command("test", "").args(session_args()).get_matches_from(["test"]);
+        assert_eq!(session_options(&matches), SessionOptions::default());
     }
 }

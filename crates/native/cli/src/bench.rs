@@ -1,47 +1,75 @@
-//! `etcd-lab bench`: how much one process of this machine can do. Figures, never assertions.
+//! `etcd-lab bench`: measures the lab's throughput and memory use in one process.
 //!
-//! Each figure is one line, `what: value unit`, for people and for `cargo xtask bench`. With a kind of load
-//! and a number of requests in flight (`put 100`), only that one.
+//! Each result is one line, `name: value unit`, which `cargo xtask bench` parses.
 
 use std::time::Instant;
 
+use clap::{Arg, ArgMatches, Command};
 use lab::{InProcess, LOAD_VALUE_BYTES, Lab, Load, LoadKind, SessionOptions};
 
-use crate::args::Args;
+use crate::args;
+use crate::error::Result;
+use crate::output::{Progress, outln};
+use crate::session::LEADER_TIMEOUT_US;
 
-/// Puts after which the memory of their revisions is looked at.
+/// The number of revisions whose memory use is measured.
 const REVISIONS: u64 = 100_000;
 
-pub(crate) fn run(words: &[String]) -> Result<u8, String> {
-    let args = Args::parse(words, &["seconds", "members"])?;
-    let loads = LoadKind::chosen(&args.rest)?;
-    let seconds = args.number("seconds", 2)? as f64;
-    let members = args.number("members", 3)? as u32;
+const EXAMPLES: &str = "\
+Examples:
+  etcd-lab bench
+  etcd-lab bench --seconds 5 put 100";
+
+pub(crate) fn command() -> Command {
+    args::command("bench", "Measure the lab's throughput on this computer")
+        .args([
+            Arg::new("load")
+                .value_name("LOAD")
+                .requires("in-flight")
+                .help("Run only this load: put, get, serializable-get, txn or watch"),
+            Arg::new("in-flight").value_name("IN_FLIGHT").help("Number of concurrent requests"),
+            args::number("seconds", "Duration of each measurement").default_value("2"),
+            args::members(),
+        ])
+        .after_help(EXAMPLES)
+}
+
+pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
+    let chosen = [args::values(matches, "load"), args::values(matches, "in-flight")].concat();
+    let loads = LoadKind::chosen(&chosen)?;
+    let seconds = args::value::<u64>(matches, "seconds") as f64;
+    let members: u32 = args::value(matches, "members");
     let build = if cfg!(debug_assertions) { "debug" } else { "release" };
-    println!(
+    outln!(
         "etcd-lab bench: {members} members in one process, {build} build, {LOAD_VALUE_BYTES} B values,"
-    );
-    println!("5 ms links and disks in virtual time; no network, no fsync, no gRPC");
+    )?;
+    outln!("5 ms links and disks in virtual time; no network, no fsync, no gRPC")?;
     let options = SessionOptions { members, ..SessionOptions::default() };
-    if args.rest.is_empty() {
-        // First, while the process holds nothing that an earlier session gave back.
+    let total = loads.len() + if chosen.is_empty() { 2 } else { 0 };
+    let progress = Progress::bar(total as u64, "measurements");
+    if chosen.is_empty() {
+        // Memory comes first: later, memory freed by other sessions would be reused and not counted.
         memory(&options)?;
+        progress.advance();
         idle(&options, seconds)?;
+        progress.advance();
     }
     for (kind, in_flight) in loads {
         load(&options, kind, in_flight, seconds)?;
+        progress.advance();
     }
     Ok(0)
 }
 
-fn led(options: &SessionOptions) -> Result<InProcess, String> {
+/// Starts a cluster and runs it until it has a leader.
+fn start(options: &SessionOptions) -> Result<InProcess, String> {
     let mut session = InProcess::new(Lab::new(options.clone())?);
-    session.run_to_first_leader(60_000_000)?;
+    session.run_to_first_leader(LEADER_TIMEOUT_US)?;
     Ok(session)
 }
 
-fn idle(options: &SessionOptions, seconds: f64) -> Result<(), String> {
-    let mut session = led(options)?;
+fn idle(options: &SessionOptions, seconds: f64) -> Result<()> {
+    let mut session = start(options)?;
     let (started, before) = (Instant::now(), session.lab().now());
     let events = session.lab().world().events();
     while started.elapsed().as_secs_f64() < seconds {
@@ -49,21 +77,16 @@ fn idle(options: &SessionOptions, seconds: f64) -> Result<(), String> {
         session.run_until(now + 10_000_000);
     }
     let wall = started.elapsed().as_secs_f64();
-    println!(
+    outln!(
         "idle: {:.0} times real time, {:.0} events/s",
         (session.lab().now() - before) as f64 / 1e6 / wall,
         (session.lab().world().events() - events) as f64 / wall,
-    );
+    )?;
     Ok(())
 }
 
-fn load(
-    options: &SessionOptions,
-    kind: LoadKind,
-    in_flight: u32,
-    seconds: f64,
-) -> Result<(), String> {
-    let mut session = led(options)?;
+fn load(options: &SessionOptions, kind: LoadKind, in_flight: u32, seconds: f64) -> Result<()> {
+    let mut session = start(options)?;
     let endpoints = session.lab().endpoints();
     session.lab_mut().add_load(Load::of(kind, endpoints, in_flight));
     while !session.lab().load().is_some_and(Load::is_ready) {
@@ -77,23 +100,23 @@ fn load(
         session.run_until(now + 100_000);
     }
     let wall = started.elapsed().as_secs_f64();
-    println!(
+    outln!(
         "{}: {:.0} /s, {:.1} times real time",
         kind.what(in_flight),
         (done(&session) - before) as f64 / wall,
         (session.lab().now() - at) as f64 / 1e6 / wall,
-    );
+    )?;
     let failed = session.lab().load().map_or(0, Load::failed);
     if failed > 0 {
-        println!("{} failed: {failed}", kind.what(in_flight));
+        outln!("{} failed: {failed}", kind.what(in_flight))?;
     }
     Ok(())
 }
 
-/// What the system has given this process, before and after many puts. The figure holds all members'
-/// stores, logs and simulated disks, and what the world keeps of the run.
-fn memory(options: &SessionOptions) -> Result<(), String> {
-    let mut session = led(options)?;
+/// Measures how much the resident memory grows over many puts. This includes the stores, logs and
+/// simulated disks of all members, and the simulator's own records.
+fn memory(options: &SessionOptions) -> Result<()> {
+    let mut session = start(options)?;
     let endpoints = session.lab().endpoints();
     session.lab_mut().add_load(Load::of(LoadKind::Put, endpoints, 500));
     let run_to = |session: &mut InProcess, puts: u64| {
@@ -106,11 +129,11 @@ fn memory(options: &SessionOptions) -> Result<(), String> {
     let Some(before) = resident_bytes() else { return Ok(()) };
     run_to(&mut session, REVISIONS / 10 + REVISIONS);
     let bytes = resident_bytes().unwrap_or(before).saturating_sub(before);
-    println!(
+    outln!(
         "memory of 100,000 revisions: {:.0} MB, all {} members and their disks",
         bytes as f64 / 1e6,
         options.members
-    );
+    )?;
     Ok(())
 }
 

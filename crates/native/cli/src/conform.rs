@@ -1,66 +1,81 @@
-//! `etcd-lab conform`: replays recorded transcripts of real etcd and counts honestly.
+//! `etcd-lab conform`: replays transcripts recorded from real etcd and compares the output.
 //!
-//! Every case found counts once. One that cannot run, or is on the list of known differences,
-//! counts as failed and is marked.
+//! A case that cannot run, or that is on the list of known differences, counts as failed.
 
 use std::path::{Path, PathBuf};
 
+use clap::{Arg, ArgMatches, Command, ValueHint};
 use lab::{CaseOutcome, known_difference, run_case};
 
-use crate::args::Args;
+use crate::args;
+use crate::error::Result;
+use crate::output::{Progress, out, outln};
 
-/// Cases that differ and why, one a line.
+/// The cases that are known to differ, one per line, each with the reason.
 const KNOWN: &str = include_str!("../../../../tests/conformance/known-differences.txt");
 
-pub(crate) fn run(words: &[String]) -> Result<u8, String> {
-    let args = Args::parse(words, &["profile"])?;
-    let profile = args.text("profile").unwrap_or("3.4");
-    if args.rest.is_empty() {
-        return Err("needs a file or folder of .trycmd recordings".into());
-    }
+const EXAMPLES: &str = "\
+Examples:
+  etcd-lab conform recordings/
+  etcd-lab conform --profile 3.6 recordings/put.trycmd";
+
+pub(crate) fn command() -> Command {
+    let paths = Arg::new("paths").value_name("PATH").num_args(1..).required(true);
+    let paths = paths.action(clap::ArgAction::Append).value_hint(ValueHint::AnyPath);
+    args::command("conform", "Replay transcripts of real etcd and compare the output")
+        .arg(paths.help("A .trycmd file, or a directory to search for them"))
+        .arg(args::profile("etcd release to compare with").default_value("3.4"))
+        .after_help(EXAMPLES)
+}
+
+pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
+    let profile = &args::value::<String>(matches, "profile");
     let mut cases = Vec::new();
-    for path in &args.rest {
+    for path in &args::values(matches, "paths") {
         let before = cases.len();
         collect(Path::new(path), &mut cases).map_err(|e| format!("{path}: {e}"))?;
         if cases.len() == before {
-            return Err(format!("{path}: no .trycmd recordings there"));
+            return Err(format!("{path}: no .trycmd files found").into());
         }
     }
     cases.sort();
     let (mut passed, mut failed, mut listed) = (0, 0, 0);
+    let progress = Progress::bar(cases.len() as u64, "cases");
     for path in cases {
         let name = case_name(&path);
         let text = std::fs::read_to_string(&path).map_err(|e| format!("{name}: {e}"))?;
         let reason = known_difference(KNOWN, profile, &name);
-        match run_case(&text, profile) {
+        let outcome = run_case(&text, profile);
+        progress.advance();
+        match outcome {
             CaseOutcome::Passed if reason.is_none() => {
                 passed += 1;
-                println!("ok      {name}");
+                outln!("ok      {name}")?;
                 continue;
             }
-            CaseOutcome::Passed => println!("FAILED  {name}: passes, but is listed as different"),
-            CaseOutcome::CannotRun(text) => println!("FAILED  {name}: cannot run: {text}"),
+            CaseOutcome::Passed => outln!("FAILED  {name}: passes, but is listed as different")?,
+            CaseOutcome::CannotRun(text) => outln!("FAILED  {name}: cannot run: {text}")?,
             CaseOutcome::Failed(diffs) => {
-                println!("FAILED  {name}: {} of its commands differ", diffs.len());
+                outln!("FAILED  {name}: {} of its commands differ", diffs.len())?;
                 for diff in &diffs {
-                    print!("{diff}");
+                    out!("{diff}")?;
                 }
             }
         }
         failed += 1;
         if let Some(reason) = reason {
             listed += 1;
-            println!("        listed: {reason}");
+            outln!("        listed: {reason}")?;
         }
     }
-    println!("{passed} passed, {failed} failed ({listed} listed)");
+    outln!("{passed} passed, {failed} failed ({listed} listed)")?;
     Ok(u8::from(failed > 0))
 }
 
-/// All recordings at or below a path.
+/// Collects the transcripts at or below a path.
 fn collect(path: &Path, cases: &mut Vec<PathBuf>) -> std::io::Result<()> {
     if !path.is_dir() {
-        // A path that is not there is an error, not an empty folder.
+        // Report a missing path as an error.
         path.metadata()?;
         cases.push(path.to_path_buf());
         return Ok(());

@@ -1,44 +1,70 @@
-//! `etcd-lab drills`: proves every drill, or lets one be done in a terminal.
+//! `etcd-lab drills`: checks the drills, or runs one at a prompt.
 
-use std::io::{BufRead, Write};
+use std::io::BufRead;
 
+use clap::{Arg, ArgAction, ArgMatches, Command};
 use frame::PROFILES_COMPARED;
 use lab::{DrillCase, InProcess, begin_drill, check_drill};
 
-use crate::args::Args;
-use crate::sh;
+use crate::error::Result;
+use crate::output::{Progress, out, outln};
+use crate::{args, sh};
 
-/// Seeds of a check that names none.
+/// The seeds that `check` uses without `--seed`.
 const SEEDS: std::ops::RangeInclusive<u64> = 1..=3;
 
-pub(crate) fn run(words: &[String]) -> Result<u8, String> {
-    let Some((what, words)) = words.split_first() else {
-        return Err("check or try".into());
-    };
-    let args = Args::parse(words, &["profile", "seed"])?;
-    match what.as_str() {
-        "check" => check(&args),
-        "try" => one(&args),
-        other => Err(format!("'{other}' is neither check nor try")),
+const CHECK_EXAMPLES: &str = "\
+Examples:
+  etcd-lab drills check
+  etcd-lab drills check --profile 3.7 --seed 4 put-value";
+
+const TRY_EXAMPLES: &str = "\
+Examples:
+  etcd-lab drills try
+  etcd-lab drills try put-value";
+
+pub(crate) fn command() -> Command {
+    let ids = Arg::new("ids").value_name("ID").action(ArgAction::Append);
+    let check = args::command("check", "Check that solutions pass and wrong answers fail")
+        .arg(ids.clone().help("Drills to check [default: all]"))
+        .arg(args::profile("Check only this etcd release [default: 3.4 to 3.7]"))
+        .arg(args::number("seed", "Check only this seed [default: 1 to 3]"))
+        .after_help(CHECK_EXAMPLES);
+    let practise = args::command("try", "Do one drill at a prompt, or list the drills")
+        .arg(ids.help("The drill to do; without exactly one, the drills are listed"))
+        .arg(args::profile("etcd release").default_value("3.4"))
+        .arg(args::number("seed", "Selects the keys and values in the task").default_value("1"))
+        .after_help(TRY_EXAMPLES);
+    args::command("drills", "Check the practice drills, or do one")
+        .subcommand_required(true)
+        .subcommands([check, practise])
+        .after_help("Examples:\n  etcd-lab drills try put-value\n  etcd-lab drills check")
+}
+
+pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
+    match matches.subcommand() {
+        Some(("check", matches)) => check(matches),
+        Some(("try", matches)) => practise(matches),
+        _ => unreachable!("clap requires a subcommand"),
     }
 }
 
-/// Runs the named drills, or all, and prints a line for each that fails. Without a profile they are tried in
-/// those that are compared with real programs.
-fn check(args: &Args) -> Result<u8, String> {
-    let seeds: Vec<u64> = match args.number("seed", 0)? {
-        0 => SEEDS.collect(),
-        seed => vec![seed],
+/// Checks the named drills, or all, and prints a line for each failure.
+fn check(matches: &ArgMatches) -> Result<u8> {
+    let ids = args::values(matches, "ids");
+    let seeds: Vec<u64> = match matches.get_one::<u64>("seed") {
+        None | Some(0) => SEEDS.collect(),
+        Some(seed) => vec![*seed],
     };
+    let is_selected = |case: &DrillCase| ids.is_empty() || ids.contains(&case.drill.id);
+    let total = seeds.iter().flat_map(|seed| DrillCase::all(*seed)).filter(is_selected).count();
+    let progress = Progress::bar(total as u64, "drills");
     let (mut passed, mut failed, mut wrong) = (0, 0, 0);
     for seed in &seeds {
-        for case in DrillCase::all(*seed) {
+        for case in DrillCase::all(*seed).filter(is_selected) {
             let id = &case.drill.id;
-            if !args.rest.is_empty() && !args.rest.contains(id) {
-                continue;
-            }
             for profile in case.profiles {
-                let is_wanted = match args.text("profile") {
+                let is_wanted = match args::text(matches, "profile") {
                     Some(only) => only == *profile,
                     None => PROFILES_COMPARED.contains(profile),
                 };
@@ -52,66 +78,74 @@ fn check(args: &Args) -> Result<u8, String> {
                     }
                     Err(text) => {
                         failed += 1;
-                        println!("FAILED  {id} (profile {profile}, seed {seed}): {text}");
+                        outln!("FAILED  {id} (profile {profile}, seed {seed}): {text}")?;
                     }
                 }
             }
+            progress.advance();
         }
     }
-    if passed + failed == 0 {
-        return Err(format!("no such drill: {}", args.rest.join(" ")));
+    if total > 0 && passed + failed == 0 {
+        let profile = args::text(matches, "profile").unwrap_or_default();
+        return Err(format!("no selected drill supports profile '{profile}'").into());
     }
-    println!("{passed} passed, {failed} failed; {wrong} wrong ways refused");
+    if total == 0 {
+        return Err(unknown_drill(&ids.join(" ")).into());
+    }
+    outln!("{passed} passed, {failed} failed; {wrong} wrong answers rejected")?;
     Ok(u8::from(failed > 0))
 }
 
-/// One drill at a prompt: every line is judged.
-fn one(args: &Args) -> Result<u8, String> {
-    let seed = args.number("seed", 1)?;
-    let profile = args.text("profile").unwrap_or("3.4");
-    let [id] = &args.rest[..] else {
+fn unknown_drill(id: &str) -> String {
+    format!("unknown drill '{id}'; 'etcd-lab drills try' lists the drills")
+}
+
+/// Runs one drill at a prompt and checks its goals after every line.
+fn practise(matches: &ArgMatches) -> Result<u8> {
+    let seed: u64 = args::value(matches, "seed");
+    let profile = &args::value::<String>(matches, "profile");
+    let [id] = &args::values(matches, "ids")[..] else {
         for case in DrillCase::all(seed) {
-            println!("{:<18} {:<28} {}", case.drill.id, case.drill.topic, case.drill.title);
+            outln!("{:<18} {:<28} {}", case.drill.id, case.drill.topic, case.drill.title)?;
         }
         return Ok(0);
     };
     let case = DrillCase::all(seed).find(|case| case.drill.id == *id);
-    let drill = case.ok_or_else(|| format!("no such drill: {id}"))?.drill;
+    let drill = case.ok_or_else(|| unknown_drill(id))?.drill;
     let (mut session, _) = begin_drill(&drill, profile)?;
-    // What the setup printed is not the learner's.
+    // Discard the output of the setup commands.
     drop(session.take_events());
-    println!("{}\n\nhint, solution and exit are words of this prompt.", drill.task);
+    outln!("{}\n\nEnter commands, or type 'hint', 'solution' or 'exit'.", drill.task)?;
     let mut lines = std::io::stdin().lock().lines();
     loop {
-        print!("client:{}$ ", session.lab().client().cwd());
-        std::io::stdout().flush().map_err(|e| e.to_string())?;
+        out!("client:{}$ ", session.lab().client().cwd())?;
         let Some(line) = lines.next() else { return Ok(1) };
         let line = line.map_err(|e| e.to_string())?;
         match line.trim() {
             "" => continue,
             "exit" => return Ok(1),
-            "hint" => println!("{}", drill.hint),
-            "solution" => println!("{}", drill.solution),
+            "hint" => outln!("{}", drill.hint)?,
+            "solution" => outln!("{}", drill.solution)?,
             _ => {
-                sh::exec(&mut session, &line);
+                sh::exec(&mut session, &line)?;
             }
         }
-        if tell(&mut session)? {
+        if print_goals(&mut session)? {
             return Ok(0);
         }
     }
 }
 
-/// Prints how the goals stand; true when all are met.
-fn tell(session: &mut InProcess) -> Result<bool, String> {
-    let judged = session.judge()?;
-    for goal in &judged.goals {
+/// Prints the state of each goal and returns whether all are met.
+fn print_goals(session: &mut InProcess) -> Result<bool> {
+    let result = session.judge()?;
+    for goal in &result.goals {
         let (sign, reason) = if goal.met { ("done", "") } else { ("    ", goal.reason.as_str()) };
         let colon = if reason.is_empty() { "" } else { ": not yet, " };
-        println!("[{sign}] {}{colon}{reason}", goal.text);
+        outln!("[{sign}] {}{colon}{reason}", goal.text)?;
     }
-    if judged.passes() {
-        println!("Passed.");
+    if result.passes() {
+        outln!("Passed.")?;
     }
-    Ok(judged.passes())
+    Ok(result.passes())
 }

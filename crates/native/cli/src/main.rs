@@ -1,112 +1,184 @@
-//! `etcd-lab`: serves the page, and does without it: a console, traces, simulation and conformance.
+//! The `etcd-lab` program: serves the page, and runs the lab without a browser.
 //!
-//! A shell: it reads arguments, files and the clock, and prints; what it runs is crate `lab`.
+//! This crate handles arguments, files, the terminal and the wall clock. The cluster itself is in
+//! crate `lab`. Each subcommand has a module with a `command` function that declares its arguments
+//! and a `run` function that returns its exit status. `docs/cli.md` is the reference for users.
 
-#![deny(clippy::unwrap_used)]
+#![deny(clippy::unwrap_used, clippy::print_stdout, clippy::print_stderr)]
 
 mod args;
 mod bench;
 mod conform;
 mod drills;
+mod error;
 mod lessons;
+mod output;
 mod scenes;
 mod serve;
+mod session;
 mod sh;
 mod sim;
 mod trace;
 
-use std::io::{IsTerminal, Write};
+use std::ffi::OsString;
+use std::io::IsTerminal;
 use std::process::ExitCode;
 
-const USAGE: &str = "\
-usage: etcd-lab serve [--port N] [--no-open]
-       etcd-lab sh [--members N] [--profile P] [--seed S] [--v2 1] [--quota BYTES]
-       etcd-lab sh --scene NAME
-       etcd-lab trace --seed S --members N [--profile P] [--v2 1] [--quota BYTES] [--script F] --until 60s
-       etcd-lab sim --seeds A..B --for 60s [--machines 1] [--upgrades 1] [--kubernetes 1]
-       etcd-lab sim --seeds A..B --for 60s --scene kubeadm
-       etcd-lab conform [--profile P] PATH...
-       etcd-lab drills check [--profile P] [--seed S] [ID...]
-       etcd-lab drills try [--profile P] [--seed S] [ID]
-       etcd-lab lessons check [--lesson ID] [--step ID] [DIR]
-       etcd-lab bench [--seconds N] [LOAD IN_FLIGHT]
-       etcd-lab --version
+use clap::error::{ContextKind, ErrorKind};
+use clap::{Arg, ArgMatches, Command, value_parser};
+use clap_complete::Shell;
 
-serve    a whole etcd cluster in a browser tab, from this machine and to nobody else
-sh       the lab's console in a terminal, or a script from standard input; with a scene, in a cluster to which
-         something has happened (a name that there is not gets the list, and FILE.toml is read)
-trace    runs a session and prints the hash of everything that happened in it
-sim      random faults under all checkers; prints what replays each failure (with --kubernetes, also what a control
-         plane makes of them; with a scene, what the cluster does that kubeadm has made)
-conform  replays recorded transcripts of real etcd (.trycmd) and counts
-drills   proves that each drill can be done and not by a wrong way; or does one at a prompt
-lessons  proves the same of each step of the lessons in DIR, and finds what is wrong in their texts
-bench    throughput of this machine, in one process
-";
+use error::{Error, Result};
+use output::{errln, out, outln};
+
+/// Exit status for bad arguments, bad input files and other errors that stop a subcommand.
+const STATUS_ERROR: u8 = 2;
+/// Exit status of a panic, as in any Rust program.
+const STATUS_PANIC: u8 = 101;
+/// Exit status that a shell reports for a program killed by SIGPIPE.
+const STATUS_CLOSED_PIPE: u8 = 141;
+
+const EXAMPLES: &str = "\
+Examples:
+  etcd-lab serve                        Open the lab in your browser
+  etcd-lab sh                           Use etcdctl on a cluster of 3 members
+  etcd-lab sh -c 'etcdctl member list'  Run one command
+  etcd-lab sim --help                   Show the options of a command";
+
+const COMPLETIONS_EXAMPLES: &str = "\
+Examples:
+  source <(etcd-lab completions bash)
+  etcd-lab completions zsh > ~/.zfunc/_etcd-lab
+  etcd-lab completions fish > ~/.config/fish/completions/etcd-lab.fish";
+
+fn command() -> Command {
+    let completions = args::command("completions", "Print a completion script for your shell")
+        .arg(
+            Arg::new("shell").value_name("SHELL").required(true).value_parser(value_parser!(Shell)),
+        )
+        .after_help(COMPLETIONS_EXAMPLES);
+    // Unlike clap's own `help`, this one accepts any words, and scripts rely on its status 0.
+    let words = Arg::new("words").value_name("COMMAND").num_args(0..).allow_hyphen_values(true);
+    let help = args::command("help", "Print this help, or the help of a command")
+        .arg(words.clone())
+        .after_help("Examples:\n  etcd-lab help drills check");
+    let version = args::command("version", "Print the version")
+        .arg(words.hide(true))
+        .after_help("Examples:\n  etcd-lab version");
+    args::command("etcd-lab", "A simulated etcd cluster for the browser, the terminal and scripts")
+        .bin_name("etcd-lab")
+        .version(env!("CARGO_PKG_VERSION"))
+        .subcommands([serve::command(), sh::command(), trace::command(), sim::command()])
+        .subcommands([conform::command(), drills::command(), lessons::command(), bench::command()])
+        .subcommands([completions, version, help])
+        .after_help(EXAMPLES)
+}
 
 fn main() -> ExitCode {
-    // A member that traps is a crashed member, told in the lab's own words.
+    // The lab reports a member that panics as a crashed member, so Rust's message is off by default.
     std::panic::set_hook(Box::new(|info| {
         if std::env::var_os("ETCD_LAB_PANICS").is_some() {
-            eprintln!("{info}");
+            errln!("{info}");
         }
     }));
-    let words: Vec<String> = std::env::args().skip(1).collect();
-    let Some((command, rest)) = words.split_first() else {
-        if !(serve::has_page() && offered()) {
-            eprint!("{USAGE}");
-            return ExitCode::from(2);
+    let words = args::attach_switch_values(std::env::args_os());
+    let matches = command().try_get_matches_from(&words);
+    let name = matches.as_ref().ok().and_then(ArgMatches::subcommand_name);
+    let program = name.map_or("etcd-lab".to_string(), |name| format!("etcd-lab {name}"));
+    let result = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| match &matches {
+        Ok(matches) => run(matches),
+        Err(error) => report_parse_error(error, &words),
+    }));
+    ExitCode::from(match result {
+        Ok(Ok(status)) => status,
+        Ok(Err(Error::ClosedPipe)) => STATUS_CLOSED_PIPE,
+        Ok(Err(Error::Message(text))) => {
+            errln!("{program}: {text}");
+            STATUS_ERROR
         }
-        return ended("serve", serve::run(&[]));
+        Err(_) => {
+            errln!("{program}: internal error; run again with ETCD_LAB_PANICS=1 for details");
+            STATUS_PANIC
+        }
+    })
+}
+
+fn run(matches: &ArgMatches) -> Result<u8> {
+    match matches.subcommand() {
+        Some(("serve", matches)) => serve::run(matches),
+        Some(("sh", matches)) => sh::run(matches),
+        Some(("trace", matches)) => trace::run(matches),
+        Some(("sim", matches)) => sim::run(matches),
+        Some(("conform", matches)) => conform::run(matches),
+        Some(("drills", matches)) => drills::run(matches),
+        Some(("lessons", matches)) => lessons::run(matches),
+        Some(("bench", matches)) => bench::run(matches),
+        Some(("completions", matches)) => {
+            // clap_complete panics on a write error, so it writes to memory.
+            let mut script = Vec::new();
+            let shell: Shell = args::value(matches, "shell");
+            clap_complete::generate(shell, &mut command(), "etcd-lab", &mut script);
+            output::stdout(&script).map(|()| 0)
+        }
+        Some(("version", _)) => out!("{}", command().render_version()).map(|()| 0),
+        Some(("help", matches)) => {
+            out!("{}", find_command(&args::values(matches, "words")).render_help()).map(|()| 0)
+        }
+        _ => run_without_command(),
+    }
+}
+
+/// The innermost subcommand that the leading words name, or the program itself.
+fn find_command(words: &[String]) -> Command {
+    let mut found = command();
+    found.build();
+    for word in words {
+        let Some(subcommand) = found.find_subcommand(word) else { break };
+        found = subcommand.clone();
+    }
+    found
+}
+
+/// Prints the help. At a terminal, also offers to open the page.
+fn run_without_command() -> Result<u8> {
+    let help = command().render_help();
+    if !(serve::has_page() && std::io::stdin().is_terminal() && std::io::stdout().is_terminal()) {
+        output::stderr(help.to_string().as_bytes())?;
+        return Ok(STATUS_ERROR);
+    }
+    outln!("{help}")?;
+    out!("Press Enter to open the lab in your browser, or Ctrl-C to quit: ")?;
+    match std::io::stdin().read_line(&mut String::new()) {
+        Ok(1..) => serve::serve(site::listen::DEFAULT_PORT, true),
+        _ => Ok(STATUS_ERROR),
+    }
+}
+
+/// Prints a parse error without clap's usage section. clap also returns `--help` and `--version`
+/// as errors.
+fn report_parse_error(error: &clap::Error, words: &[OsString]) -> Result<u8> {
+    let rendered = error.render().to_string();
+    if !error.use_stderr() {
+        return out!("{rendered}").map(|()| 0);
+    }
+    let words: Vec<String> = words.iter().skip(1).map(|w| w.to_string_lossy().into()).collect();
+    let command = find_command(&words);
+    let program = command.get_bin_name().unwrap_or("etcd-lab");
+    let message = match (error.kind(), error.get(ContextKind::InvalidSubcommand)) {
+        (ErrorKind::InvalidSubcommand, Some(name)) => {
+            match error.get(ContextKind::SuggestedSubcommand) {
+                Some(similar) => format!("unknown command '{name}'; similar commands: {similar}"),
+                None => format!("unknown command '{name}'"),
+            }
+        }
+        _ => {
+            let lines = rendered.trim_start_matches("error: ").lines();
+            let lines = lines.take_while(|line| {
+                !line.starts_with("Usage:") && !line.starts_with("For more information")
+            });
+            lines.filter(|line| !line.is_empty()).collect::<Vec<_>>().join("\n")
+        }
     };
-    if let Ok(code) = std::panic::catch_unwind(|| run(command, rest)) {
-        return code;
-    }
-    eprintln!("etcd-lab {command}: a fault of the lab's own; with ETCD_LAB_PANICS=1 it says where");
-    ExitCode::from(101)
-}
-
-fn run(command: &str, rest: &[String]) -> ExitCode {
-    let result = match command {
-        "serve" => serve::run(rest),
-        "sh" => sh::run(rest),
-        "trace" => trace::run(rest),
-        "sim" => sim::run(rest),
-        "conform" => conform::run(rest),
-        "drills" => drills::run(rest),
-        "lessons" => lessons::run(rest),
-        "bench" => bench::run(rest),
-        "help" | "--help" | "-h" => {
-            print!("{USAGE}");
-            return ExitCode::SUCCESS;
-        }
-        "version" | "--version" | "-V" => {
-            println!("etcd-lab {}", env!("CARGO_PKG_VERSION"));
-            return ExitCode::SUCCESS;
-        }
-        other => Err(format!("unknown command '{other}'")),
-    };
-    ended(command, result)
-}
-
-/// Says what there is, and asks a person at a terminal whether to begin.
-fn offered() -> bool {
-    if !(std::io::stdin().is_terminal() && std::io::stdout().is_terminal()) {
-        return false;
-    }
-    println!("{USAGE}");
-    print!("Enter opens the lab in your browser (Ctrl-C leaves): ");
-    let _ = std::io::stdout().flush();
-    std::io::stdin().read_line(&mut String::new()).is_ok_and(|bytes| bytes > 0)
-}
-
-fn ended(command: &str, result: Result<u8, String>) -> ExitCode {
-    match result {
-        Ok(code) => ExitCode::from(code),
-        Err(text) => {
-            eprintln!("etcd-lab {command}: {text}");
-            eprint!("\n{USAGE}");
-            ExitCode::from(2)
-        }
-    }
+    errln!("{program}: {message}\nRun '{program} --help' for usage.");
+    Ok(STATUS_ERROR)
 }

@@ -1,73 +1,113 @@
-//! Scenes: clusters to begin with. The project's own are a part of the program; others are read from a file.
+//! Scenes: prepared clusters to start from. The project's scenes are compiled into the program, and
+//! others are read from a file.
 
 use std::path::Path;
 
-use frame::Inline;
-use lab::InProcess;
-use lesson::{Files, Scene};
+use frame::{Goal, Inline, Step};
+use lab::Micros;
+use lesson::{Files, Problem, Scene};
 
-use crate::sh;
+use crate::error::Result;
+use crate::output::outln;
+use crate::session::{SECOND_US, Session};
 
-/// Name and text of each file under `lessons/scenes/`.
-const FILES: &[(&str, &str)] = &include!(concat!(env!("OUT_DIR"), "/scenes.in"));
+/// The name and contents of each file under `lessons/scenes/`.
+const BUILT_IN: &[(&str, &str)] = &include!(concat!(env!("OUT_DIR"), "/scenes.in"));
 
-/// The scene of that name or, with `.toml` at its end, in that file.
+/// How long [`check`] retries, because a follower briefly lags behind its leader during writes.
+const CHECK_TIMEOUT_US: Micros = SECOND_US;
+
+/// Whether the value of `--scene` is a path, not the name of a built-in scene.
+pub(crate) fn is_file(name: &str) -> bool {
+    name.ends_with(".toml")
+}
+
+/// Loads a built-in scene or a scene file.
 ///
 /// # Errors
-/// Which ones there are, or what is wrong with the file.
+/// The problems in the file, or the list of built-in scenes if the name is unknown.
 pub(crate) fn find(name: &str) -> Result<Scene, String> {
-    if !name.ends_with(".toml") {
+    if !is_file(name) {
         let files =
-            FILES.iter().map(|(file, text)| (format!("scenes/{file}"), (*text).to_string()));
-        let scenes = read(&files.collect(), "lessons/scenes")?;
+            BUILT_IN.iter().map(|(file, text)| (format!("scenes/{file}"), (*text).to_string()));
+        let scenes = parse(&files.collect(), "lessons/scenes")?;
         let names: Vec<&str> = scenes.iter().map(|scene| scene.scene.name.as_str()).collect();
-        let unknown = format!("there is no scene {name}; there are {}", names.join(", "));
+        let unknown = format!("unknown scene '{name}'; available scenes: {}", names.join(", "));
         return scenes.into_iter().find(|scene| scene.scene.name == name).ok_or(unknown);
     }
     let path = Path::new(name);
     let text = std::fs::read_to_string(path).map_err(|error| format!("{name}: {error}"))?;
     let file = path.file_name().unwrap_or_default().to_string_lossy();
-    let folder = path.parent().map_or_else(String::new, |folder| folder.display().to_string());
-    let scenes = read(&[(format!("scenes/{file}"), text)].into(), &folder)?;
-    scenes.into_iter().next().ok_or_else(|| format!("{name}: no scene is in it"))
+    let dir = path.parent().map_or_else(String::new, |dir| dir.display().to_string());
+    let scenes = parse(&[(format!("scenes/{file}"), text)].into(), &dir)?;
+    scenes.into_iter().next().ok_or_else(|| format!("{name}: the file contains no scene"))
 }
 
-/// Reads scenes that lie in `folder`.
-fn read(files: &Files, folder: &str) -> Result<Vec<Scene>, String> {
+/// Parses scene files. Error messages give `dir` as their directory.
+fn parse(files: &Files, dir: &str) -> Result<Vec<Scene>, String> {
     lesson::scenes(files).map_err(|problems| {
         let lines = problems.iter().map(|problem| {
             let text = problem.to_string();
             let text = text.strip_prefix("scenes/").unwrap_or(&text).to_string();
-            if folder.is_empty() { text } else { format!("{folder}/{text}") }
+            if dir.is_empty() { text } else { format!("{dir}/{text}") }
         });
         lines.collect::<Vec<_>>().join("\n")
     })
 }
 
-/// A session as the scene leaves it, at the same point as in the page.
+/// Starts the scene's cluster and runs its start script. The result is the same as in the page.
 ///
 /// # Errors
-/// Why its script does not end.
-pub(crate) fn begin(scene: &frame::Scene, terminal: bool) -> Result<InProcess, String> {
-    let mut session = sh::boot(scene.options.clone(), terminal)?;
-    if let Some(opening) = scene.opening() {
-        let code = session.enter(&[opening], &mut |_| Ok(()))?;
-        if code != 0 {
-            return Err(format!("the start of scene {} ends with status {code}", scene.name));
+/// The start script fails or does not finish.
+pub(crate) fn start(scene: &frame::Scene, terminal: bool) -> Result<Session, String> {
+    let mut session = Session::boot(scene.options.clone(), terminal)?;
+    if let Some(script) = scene.opening() {
+        let status = session.cluster.enter(&[script], &mut |_| Ok(()))?;
+        if status != 0 {
+            let name = &scene.name;
+            return Err(format!("the start script of scene {name} exited with status {status}"));
         }
     }
     Ok(session)
 }
 
-/// Says what one sees, and what has run.
-pub(crate) fn greet(scene: &frame::Scene) {
+/// Checks the scene's `holds` conditions and returns the virtual seconds until they held. It uses a
+/// session of its own, because checking can advance the clock.
+///
+/// # Errors
+/// Each condition that does not hold, with its line.
+pub(crate) fn check(scene: &Scene) -> Result<u64, Vec<Problem>> {
+    let problem = |line, text| Problem { file: scene.file(), line, text };
+    let checked = start(&scene.scene, false).and_then(|Session { mut cluster, .. }| {
+        let goal = |(_, check): &(u32, String)| Goal { check: check.clone(), ..Goal::default() };
+        let goals = scene.holds.iter().map(goal).collect();
+        cluster.lab_mut().begin_step(Step { saves: Vec::new(), goals })?;
+        let deadline = cluster.lab().now() + CHECK_TIMEOUT_US;
+        loop {
+            let (result, now) = (cluster.judge()?, cluster.lab().now());
+            if now >= deadline || result.goals.iter().all(|goal| goal.met) {
+                return Ok((result, now));
+            }
+            cluster.run_until(now + CHECK_TIMEOUT_US / 10);
+        }
+    });
+    let (result, now_us) = checked.map_err(|text| vec![problem(1, text)])?;
+    let unmet = scene.holds.iter().zip(&result.goals).filter(|(_, goal)| !goal.met);
+    let problems: Vec<Problem> = unmet
+        .map(|((line, check), goal)| {
+            problem(*line, format!("{check} does not hold: {}", goal.reason))
+        })
+        .collect();
+    if problems.is_empty() { Ok(now_us.div_ceil(SECOND_US)) } else { Err(problems) }
+}
+
+/// Prints the scene's title, description and start script.
+pub(crate) fn describe(scene: &frame::Scene) -> Result<()> {
     if let Some(text) = scene.texts.first() {
         let words = text.about.iter().map(|word| match word {
             Inline::Text(text) | Inline::Code(text) | Inline::Strong(text) => text.as_str(),
         });
-        println!("{}\n{}", text.title, words.collect::<String>());
+        outln!("{}\n{}", text.title, words.collect::<String>())?;
     }
-    for line in scene.script.lines() {
-        println!("  {line}");
-    }
+    scene.script.lines().try_for_each(|line| outln!("  {line}"))
 }

@@ -1,22 +1,27 @@
-//! `etcd-lab serve`: the page that lies in this program, on loopback and in the browser.
+//! `etcd-lab serve`: serves the embedded page on the loopback interface and opens a browser.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::io::Read;
 
+use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
 use flate2::read::GzDecoder;
 use site::listen::{DEFAULT_PORT, listen, open_browser};
 use site::{Found, Pages, Server};
 
-/// Empty where the program was built in a checkout (see `build.rs`).
+use crate::args;
+use crate::error::Result;
+use crate::output::{errln, outln};
+
+/// The page. Empty if the program was built in a checkout (see `build.rs`).
 static PACKED: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/page.packed"));
 
-/// What `serve` was asked for.
-#[derive(Debug, PartialEq, Eq)]
-struct Options {
-    port: u16,
-    open: bool,
-}
+const EXAMPLES: &str = "\
+The server listens on 127.0.0.1, so only this computer can reach it.
+
+Examples:
+  etcd-lab serve
+  etcd-lab serve --port 9000 --no-open";
 
 /// The page's files, compressed.
 struct Packed(BTreeMap<&'static str, &'static [u8]>);
@@ -40,79 +45,54 @@ pub(crate) fn has_page() -> bool {
     !PACKED.is_empty()
 }
 
-pub(crate) fn run(words: &[String]) -> Result<u8, String> {
-    let options = options(words)?;
+pub(crate) fn command() -> Command {
+    let port =
+        args::option("port", "PORT", "Port to listen on; 0 picks a free one [default: 8080]");
+    let no_open = Arg::new("no-open").long("no-open").help("Do not open a browser");
+    args::command("serve", "Serve the lab's page and open it in a browser")
+        .args([port.value_parser(value_parser!(u16)), no_open.action(ArgAction::SetTrue)])
+        .after_help(EXAMPLES)
+}
+
+pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
+    let port = matches.get_one("port").copied().unwrap_or(DEFAULT_PORT);
+    serve(port, !matches.get_flag("no-open"))
+}
+
+/// Serves the page until the program is killed.
+pub(crate) fn serve(port: u16, open: bool) -> Result<u8> {
     let Some(files) = site::packed::unpack(PACKED) else {
-        eprintln!(
+        errln!(
             "etcd-lab serve: this program was built in a checkout, without the page.\n\
-             There `cargo xtask serve` builds the page and serves it."
+             In a checkout, run `cargo xtask serve` to build and serve the page."
         );
         return Ok(1);
     };
-    let server = listen(options.port).and_then(|listener| {
+    let server = listen(port).and_then(|listener| {
         Server::start(listener, Packed(files)).map_err(|error| format!("cannot serve: {error}"))
     });
     let server = match server {
         Ok(server) => server,
         Err(text) => {
-            eprintln!("etcd-lab serve: {text}");
+            errln!("etcd-lab serve: {text}");
             return Ok(1);
         }
     };
     let url = server.url();
-    println!("The lab runs at {url}   (Ctrl-C ends it)");
-    if options.open {
+    outln!("The lab runs at {url}   (press Ctrl-C to stop)")?;
+    if open {
         open_browser(&url);
     }
     server.wait();
     Ok(0)
 }
 
-fn options(words: &[String]) -> Result<Options, String> {
-    let mut options = Options { port: DEFAULT_PORT, open: true };
-    let mut words = words.iter().map(String::as_str);
-    while let Some(word) = words.next() {
-        let port = match word {
-            "--no-open" => {
-                options.open = false;
-                continue;
-            }
-            "--port" => words.next().ok_or("--port needs a number")?,
-            _ => word
-                .strip_prefix("--port=")
-                .ok_or_else(|| format!("serve takes --port N and --no-open, not '{word}'"))?,
-        };
-        options.port = port
-            .parse()
-            .map_err(|_| format!("--port takes a number from 0 to 65535, not '{port}'"))?;
-    }
-    Ok(options)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn of(line: &str) -> Result<Options, String> {
-        options(&line.split(' ').filter(|w| !w.is_empty()).map(String::from).collect::<Vec<_>>())
-    }
-
     #[test]
-    fn options_come_in_any_order_and_what_is_unknown_is_named() {
-        assert_eq!(of(""), Ok(Options { port: DEFAULT_PORT, open: true }));
-        assert_eq!(of("--no-open --port 9000"), Ok(Options { port: 9000, open: false }));
-        assert_eq!(of("--port=0"), Ok(Options { port: 0, open: true }));
-        for (line, why) in [
-            ("--port", "--port needs a number"),
-            ("--port 65536", "--port takes a number from 0 to 65535, not '65536'"),
-            ("--seed 1", "serve takes --port N and --no-open, not '--seed'"),
-        ] {
-            assert_eq!(of(line), Err(why.to_owned()));
-        }
-    }
-
-    #[test]
-    fn a_client_that_knows_no_gzip_gets_the_file_itself() {
+    fn a_client_without_gzip_gets_the_uncompressed_file() {
         use std::io::Write;
         let mut packer = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
         packer.write_all(b"<!doctype html>").unwrap();
@@ -122,7 +102,7 @@ mod tests {
         {
             match pages.find("index.html", &|coding| coding == "gzip" && gzip) {
                 Found::File { coding, body } => assert_eq!((coding, &*body), wanted),
-                _ => panic!("it is there"),
+                _ => panic!("index.html was not found"),
             }
         }
         assert!(matches!(pages.find("index.htm", &|_| true), Found::Nothing));

@@ -1,88 +1,145 @@
-//! `etcd-lab sim`: many seeds of clients, faults and membership changes under all checkers.
+//! `etcd-lab sim`: runs many seeds of clients, faults and membership changes under all checkers.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::mpsc;
+use std::collections::VecDeque;
+use std::ops::RangeInclusive;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Mutex, mpsc};
 
+use clap::{ArgMatches, Command};
 use frame::Scene;
-use lab::{DiskTally, OpCount, Planted, SimOptions, SimReport, simulate, simulate_scene};
+use lab::{DiskTally, Micros, OpCount, Planted, SimOptions, SimReport, simulate, simulate_scene};
 
-use crate::args::Args;
-use crate::scenes;
+use crate::error::Result;
+use crate::output::{Progress, outln};
+use crate::{args, scenes};
 
-pub(crate) fn run(words: &[String]) -> Result<u8, String> {
-    let args = Args::parse(
-        words,
-        &[
-            "seeds",
-            "for",
-            "seed",
-            "each",
-            "refusals",
-            "planted",
-            "upgrades",
-            "machines",
-            "kubernetes",
-            "scene",
-            "log",
-        ],
-    )?;
-    args.no_rest()?;
-    let (first, last) = seeds(&args)?;
-    let duration_us = args.time_us("for")?.unwrap_or(60_000_000);
-    // With a few seeds each run tells of itself.
-    let each = last - first < args.number("each", 20)?;
-    let started = std::time::Instant::now();
-    let mut sum = Sum::default();
-    let (mut passed, mut failed) = (0u64, 0u64);
-    let each_fault = args.text("planted") == Some("each");
+/// How many seeds per thread may be queued, running or waiting to be printed. This bounds the memory
+/// for reports when one seed is slow.
+const SEEDS_AHEAD_PER_THREAD: usize = 32;
+/// How many failures of one seed are printed.
+const FAILURES_SHOWN: usize = 5;
+
+const EXAMPLES: &str = "\
+Failures are printed in seed order as they are found, each with a command that replays it. The
+exit status is 1 if any seed fails.
+
+Examples:
+  etcd-lab sim --seeds 1..200 --for 30s
+  etcd-lab sim --seeds 1..200 --machines --upgrades
+  etcd-lab sim --seeds 1..50 --scene kubeadm
+  etcd-lab sim --seeds 1..3 --for 10s --planted backend-without-index --log 20";
+
+pub(crate) fn command() -> Command {
+    let seeds = |name, help| args::option(name, "A..B", help).value_parser(parse_seeds);
+    args::command("sim", "Inject random faults and check safety and liveness")
+        .args([
+            seeds("seeds", "Seeds to run, including A and B [default: 1..100]"),
+            seeds("seed", "Run one seed").value_name("N"),
+            args::time("for", "Virtual time under faults for each seed").default_value("60s"),
+            args::switch("machines", "Run each member as a service on its own machine"),
+            args::switch("upgrades", "Upgrade the members from 3.4, release by release"),
+            args::switch("kubernetes", "Use a Kubernetes control plane and kubectl as clients"),
+            args::option("scene", "NAME|FILE.toml", "Use the kubeadm cluster of this scene")
+                .allow_hyphen_values(true),
+            args::option("planted", "BUG", "Inject a bug to test the checkers; 'each' tries all"),
+            args::number("each", "Print a line per seed if there are at most N seeds")
+                .default_value("20"),
+            args::number("refusals", "List the N most frequent errors that clients got")
+                .default_value("12"),
+            args::number("log", "Print the last N log lines of a failed seed").default_value("0"),
+        ])
+        .after_help(EXAMPLES)
+}
+
+pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
+    let seeds = matches.get_one::<RangeInclusive<u64>>("seeds").or(matches.get_one("seed"));
+    let seeds = seeds.cloned().unwrap_or(1..=100);
+    let count = (seeds.end() - seeds.start()).saturating_add(1);
+    let try_each_bug = args::text(matches, "planted") == Some("each");
     let options = SimOptions {
-        planted: if each_fault { None } else { planted(&args)? },
-        upgrades: args.number("upgrades", 0)? > 0,
-        machines: args.number("machines", 0)? > 0,
-        kubernetes: args.number("kubernetes", 0)? > 0,
-        ..SimOptions::new(first, duration_us)
+        planted: args::text(matches, "planted")
+            .filter(|_| !try_each_bug)
+            .map(find_bug)
+            .transpose()?,
+        upgrades: args::value(matches, "upgrades"),
+        machines: args::value(matches, "machines"),
+        kubernetes: args::value(matches, "kubernetes"),
+        ..SimOptions::new(*seeds.start(), args::value(matches, "for"))
     };
-    let scene = args.text("scene").map(|name| scene(name, options)).transpose()?;
-    if each_fault {
-        return Ok(find_each(last, options));
+    let scene = args::text(matches, "scene").map(|name| find_scene(name, options)).transpose()?;
+    if try_each_bug {
+        return detect_each_bug(&seeds, options);
     }
-    let log_lines = args.number("log", 0)? as usize;
-    let again = ["planted", "upgrades", "machines", "kubernetes", "scene"]
-        .map(|name| args.text(name).map_or(String::new(), |value| format!(" --{name} {value}")));
-    let again = again.concat();
-    for report in run_all(last, options, scene.as_ref()) {
-        sum.add(&report);
-        if each {
-            println!("{}", line(&report));
+    let print_each = count <= args::value::<u64>(matches, "each");
+    let log_lines = args::value::<u64>(matches, "log") as usize;
+    let replay = replay_options(matches, options);
+    let started = std::time::Instant::now();
+    let (mut totals, mut failed) = (Totals::default(), 0u64);
+    let progress = Progress::bar(count, "seeds");
+    let run_seed = |seed| simulate_seed(SimOptions { seed, ..options }, scene.as_ref());
+    map_in_order(seeds, run_seed, |report| {
+        totals.add(&report);
+        progress.advance();
+        if print_each {
+            outln!("{}", summary_line(&report))?;
         }
-        if report.failures.is_empty() {
-            passed += 1;
-            continue;
+        if !report.failures.is_empty() {
+            failed += 1;
+            progress.set_message(format_args!("seeds, {failed} failed"));
+            print_failure(&report, log_lines, &replay)?;
         }
-        failed += 1;
-        println!("seed {} ({} members, {}):", report.seed, report.members, report.profile);
-        for failure in report.failures.iter().take(5) {
-            println!("  {failure}");
-        }
-        let skip = report.log.len().saturating_sub(log_lines);
-        for line in &report.log[skip..] {
-            println!("  {:>10.3} ms {:<7} {}", line.time_us as f64 / 1e3, line.actor, line.text);
-        }
-        let seconds = duration_us / 1_000_000;
-        println!("  replay: etcd-lab sim --seeds {0}..{0} --for {seconds}s{again}", report.seed);
-    }
-    sum.print(started.elapsed().as_secs_f64(), args.number("refusals", 12)? as usize);
-    println!("{passed} passed, {failed} failed");
+        Ok(())
+    })?;
+    drop(progress);
+    let refusals = args::value::<u64>(matches, "refusals") as usize;
+    totals.print(started.elapsed().as_secs_f64(), refusals)?;
+    outln!("{} passed, {failed} failed", totals.runs - failed)?;
     Ok(u8::from(failed > 0))
 }
 
-/// One run in one line.
-fn line(report: &SimReport) -> String {
+/// Runs one seed. A panic fails that seed only, so that a long run names it and continues.
+fn simulate_seed(options: SimOptions, scene: Option<&Scene>) -> SimReport {
+    let run = || scene.map_or_else(|| simulate(options), |scene| simulate_scene(options, scene));
+    catch_unwind(AssertUnwindSafe(run)).unwrap_or_else(|panic| {
+        let text = panic.downcast_ref::<String>().map(String::as_str);
+        let text = text.or(panic.downcast_ref::<&str>().copied()).unwrap_or("no message");
+        let failure = format!("panic: {text} (ETCD_LAB_PANICS=1 prints its location)");
+        SimReport { seed: options.seed, failures: vec![failure], ..SimReport::default() }
+    })
+}
+
+/// The options, other than the seed, that repeat a run.
+fn replay_options(matches: &ArgMatches, options: SimOptions) -> String {
+    let duration = matches.get_raw("for").into_iter().flatten().next().unwrap_or_default();
+    let mut text = format!("--for {}", duration.display());
+    let SimOptions { upgrades, machines, kubernetes, .. } = options;
+    for (name, on) in [("upgrades", upgrades), ("machines", machines), ("kubernetes", kubernetes)] {
+        text.extend(on.then(|| format!(" --{name} 1")));
+    }
+    for name in ["planted", "scene"] {
+        text.extend(args::text(matches, name).map(|value| format!(" --{name} {value}")));
+    }
+    text
+}
+
+fn print_failure(report: &SimReport, log_lines: usize, replay: &str) -> Result<()> {
+    outln!("seed {} ({} members, {}):", report.seed, report.members, report.profile)?;
+    for failure in report.failures.iter().take(FAILURES_SHOWN) {
+        outln!("  {failure}")?;
+    }
+    for line in &report.log[report.log.len().saturating_sub(log_lines)..] {
+        outln!("  {:>10.3} ms {:<7} {}", line.time_us as f64 / 1e3, line.actor, line.text)?;
+    }
+    outln!("  replay: etcd-lab sim --seeds {0}..{0} {replay}", report.seed)
+}
+
+fn summary_line(report: &SimReport) -> String {
     let tally = &report.tally;
     let ops: u64 = report.ops.values().map(|count| count.done).sum();
     format!(
-        "seed {}: {} members and {} more, {} to {}, {} faults, {} elections, {} snapshots installed, {ops} \
+        "seed {}: {} members and {} added, {} to {}, {} faults, {} elections, {} snapshots installed, {ops} \
          ops, {} entries, {} watches with {} events, {} leases expired, {} violations, {}",
         report.seed,
         report.members,
@@ -101,11 +158,11 @@ fn line(report: &SimReport) -> String {
     )
 }
 
-/// All runs together.
+/// Statistics summed over all seeds.
 #[derive(Default)]
-struct Sum {
+struct Totals {
     runs: u64,
-    time_us: u64,
+    time_us: Micros,
     events: u64,
     faults: u64,
     joined: u64,
@@ -114,7 +171,7 @@ struct Sum {
     states: u64,
     entries: u64,
     answers: u64,
-    not_judged: u64,
+    unchecked: u64,
     watches: u64,
     watch_events: u64,
     leases: u64,
@@ -124,7 +181,7 @@ struct Sum {
     refusals: BTreeMap<String, u64>,
 }
 
-impl Sum {
+impl Totals {
     fn add(&mut self, report: &SimReport) {
         let tally = &report.tally;
         self.runs += 1;
@@ -138,7 +195,7 @@ impl Sum {
         self.states += tally.states_compared;
         self.entries += tally.judged.entries;
         self.answers += tally.judged.answers;
-        self.not_judged += tally.judged.not_judged;
+        self.unchecked += tally.judged.not_judged;
         self.watches += tally.judged.watches;
         self.watch_events += tally.judged.watch_events;
         self.leases += tally.judged.leases_expired;
@@ -154,26 +211,29 @@ impl Sum {
         }
     }
 
-    fn print(&self, wall: f64, refusals_shown: usize) {
-        println!("operations (done, failed, unknown):");
+    fn print(&self, wall: f64, refusals_shown: usize) -> Result<()> {
+        outln!("operations (done, failed, unknown):")?;
         for (name, count) in &self.ops {
-            println!("  {name:<20} {:>9} {:>8} {:>8}", count.done, count.failed, count.unknown);
+            outln!("  {name:<20} {:>9} {:>8} {:>8}", count.done, count.failed, count.unknown)?;
         }
-        println!("refusals:");
+        outln!("errors returned to clients:")?;
         let mut refusals: Vec<(&String, &u64)> = self.refusals.iter().collect();
         refusals.sort_by_key(|(_, times)| std::cmp::Reverse(**times));
         for (text, times) in refusals.iter().take(refusals_shown) {
-            println!("  {times:>9} {text}");
+            outln!("  {times:>9} {text}")?;
         }
-        println!(
+        outln!(
             "{} faults, {} elections, {} snapshots installed, {} members joined",
-            self.faults, self.elections, self.snapshots, self.joined
-        );
+            self.faults,
+            self.elections,
+            self.snapshots,
+            self.joined
+        )?;
         let disks = &self.disks;
-        println!(
-            "disks: {} crashes between operations and {} between those of a start, {} torn tails, {} \
-             writes without room, {} lost whole, {} bits rotten, {} starts over rot refused, {} over \
-             harmless rot",
+        outln!(
+            "disks: {} crashes between operations, {} crashes during startup, {} torn writes, {} \
+             writes to a full disk, {} disks lost, {} bits flipped, {} starts refused because of \
+             corruption, {} starts with harmless corruption",
             disks.crashes_between_ops,
             disks.crashes_at_start,
             disks.torn_tails,
@@ -182,114 +242,139 @@ impl Sum {
             disks.rotten,
             disks.refused,
             disks.harmless
-        );
-        println!(
-            "judged: {} entries, {} answers ({} not), {} watches with {} events, {} leases expired, \
+        )?;
+        outln!(
+            "checked: {} entries, {} responses ({} unchecked), {} watches with {} events, {} leases expired, \
              {} state digests; {} deletions lost to etcd's issue 18089",
             self.entries,
             self.answers,
-            self.not_judged,
+            self.unchecked,
             self.watches,
             self.watch_events,
             self.leases,
             self.states,
             self.tombstones_lost
-        );
+        )?;
         let virtual_s = self.time_us as f64 / 1e6;
-        println!(
+        outln!(
             "{} runs, {} events, {virtual_s:.0} virtual seconds in {wall:.1} s ({:.0} times real time)",
             self.runs,
             self.events,
             virtual_s / wall.max(1e-9),
-        );
+        )?;
+        Ok(())
     }
 }
 
-/// `A..B`, both inclusive, or one seed.
-fn seeds(args: &Args) -> Result<(u64, u64), String> {
-    let text = args.text("seeds").or(args.text("seed")).unwrap_or("1..100");
-    let bad = || format!("--seeds: '{text}' is not a range such as 1..200");
+/// Parses `A..B` or `A..=B`, both of which include B, or a single seed.
+fn parse_seeds(text: &str) -> Result<RangeInclusive<u64>, &'static str> {
     let (first, last) = text.split_once("..").unwrap_or((text, text));
-    let first: u64 = first.parse().map_err(|_| bad())?;
-    let last: u64 = last.trim_start_matches('=').parse().map_err(|_| bad())?;
-    if first > last { Err(bad()) } else { Ok((first, last)) }
+    match (first.parse(), last.trim_start_matches('=').parse()) {
+        (Ok(first), Ok(last)) if first <= last => Ok(first..=last),
+        _ => Err("expected a number or an ascending range such as 1..200"),
+    }
 }
 
-/// A cluster to simulate in place of a drawn one.
-fn scene(name: &str, options: SimOptions) -> Result<Scene, String> {
+/// Loads a scene to simulate in place of a randomly generated cluster.
+fn find_scene(name: &str, options: SimOptions) -> Result<Scene, String> {
     let scene = scenes::find(name)?.scene;
     let SimOptions { planted, upgrades, machines, kubernetes, .. } = options;
     if planted.is_some() || upgrades || machines || kubernetes {
-        return Err("--scene says what the cluster is: no other option can".into());
+        let others = "--machines, --upgrades, --kubernetes or --planted";
+        return Err(format!("--scene cannot be used with {others}"));
     }
     if !scene.options.kubernetes || scene.options.machines.is_empty() {
-        return Err(format!("--scene: {name} is no Kubernetes cluster on machines, as kubeadm is"));
+        return Err(format!("scene {name} is not a Kubernetes cluster on machines; try kubeadm"));
     }
     Ok(scene)
 }
 
-/// A fault that is to be found, by name.
-fn planted(args: &Args) -> Result<Option<Planted>, String> {
-    let Some(name) = args.text("planted") else { return Ok(None) };
+fn find_bug(name: &str) -> Result<Planted, String> {
     let all = Planted::all();
-    let found = all.iter().find(|(known, _)| known == name).map(|(_, planted)| *planted);
-    found.map(Some).ok_or_else(|| {
+    let found = all.iter().find(|(known, _)| known == name).map(|(_, bug)| *bug);
+    found.ok_or_else(|| {
         let names: Vec<&str> = all.iter().map(|(name, _)| name.as_str()).collect();
-        format!("--planted: there is no fault named '{name}': each, {}", names.join(", "))
+        format!("--planted: unknown bug '{name}'; use 'each' or one of {}", names.join(", "))
     })
 }
 
-/// Looks for each planted fault with one seed after the other, and tells how many it took.
-fn find_each(last: u64, options: SimOptions) -> u8 {
-    let mut missed = 0;
-    for (name, planted) in Planted::all() {
-        let run = |seed| simulate(SimOptions { seed, planted: Some(planted), ..options });
-        let found = (options.seed..=last).map(run).find(|report| !report.failures.is_empty());
-        match found {
+/// Injects each bug in turn, and prints how many seeds the checkers needed to detect it.
+fn detect_each_bug(seeds: &RangeInclusive<u64>, options: SimOptions) -> Result<u8> {
+    let bugs = Planted::all();
+    let progress = Progress::bar(bugs.len() as u64, "bugs");
+    let mut missed = false;
+    for (name, bug) in bugs {
+        let run = |seed| simulate(SimOptions { seed, planted: Some(bug), ..options });
+        match seeds.clone().map(run).find(|report| !report.failures.is_empty()) {
             Some(report) => {
-                println!(
-                    "{name:<26} {:>4}  {}",
-                    report.seed - options.seed + 1,
-                    report.failures[0]
-                );
+                let needed = report.seed - seeds.start() + 1;
+                outln!("{name:<26} {needed:>4}  {}", report.failures[0])?;
             }
             None => {
-                missed += 1;
-                println!("{name:<26}    -  not found");
+                missed = true;
+                outln!("{name:<26}    -  not found")?;
             }
         }
+        progress.advance();
     }
-    u8::from(missed > 0)
+    Ok(u8::from(missed))
 }
 
-/// One thread for each core takes seeds as it gets free; reports come in order of seed.
-fn run_all(last: u64, options: SimOptions, scene: Option<&Scene>) -> Vec<SimReport> {
-    let next = AtomicU64::new(options.seed);
-    let (sender, receiver) = mpsc::channel();
+/// Calls `work` for each seed, on one thread per core, and passes the results to `consume` in seed
+/// order as soon as they are ready. Stops at the first error of `consume`. `work` must not panic.
+fn map_in_order<T: Send>(
+    mut seeds: RangeInclusive<u64>,
+    work: impl Fn(u64) -> T + Sync,
+    mut consume: impl FnMut(T) -> Result<()>,
+) -> Result<()> {
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
+    let (jobs, queue) = mpsc::channel::<(u64, mpsc::Sender<T>)>();
+    let (queue, cancelled) = (Mutex::new(queue), AtomicBool::new(false));
     std::thread::scope(|scope| {
+        // Moved in here so that it is dropped, which stops the threads, before they are joined.
+        let jobs = jobs;
         for _ in 0..threads {
-            let (next, sender) = (&next, sender.clone());
-            scope.spawn(move || {
-                loop {
-                    let seed = next.fetch_add(1, Ordering::Relaxed);
-                    if seed > last {
-                        return;
-                    }
-                    let options = SimOptions { seed, ..options };
-                    let report = match scene {
-                        Some(scene) => simulate_scene(options, scene),
-                        None => simulate(options),
-                    };
-                    if sender.send(report).is_err() {
-                        return;
+            scope.spawn(|| {
+                let next_job = || queue.lock().ok()?.recv().ok();
+                while let Some((seed, result)) = next_job() {
+                    if !cancelled.load(Ordering::Relaxed) {
+                        let _ = result.send(work(seed));
                     }
                 }
             });
         }
-    });
-    drop(sender);
-    let mut reports: Vec<SimReport> = receiver.into_iter().collect();
-    reports.sort_by_key(|report| report.seed);
-    reports
+        let mut results = VecDeque::new();
+        loop {
+            for seed in seeds.by_ref().take(threads * SEEDS_AHEAD_PER_THREAD - results.len()) {
+                let (sender, result) = mpsc::channel();
+                let _ = jobs.send((seed, sender));
+                results.push_back(result);
+            }
+            let Some(result) = results.pop_front() else { return Ok(()) };
+            let result = result.recv().map_err(|_| "a simulation thread stopped".into());
+            result
+                .and_then(&mut consume)
+                .inspect_err(|_| cancelled.store(true, Ordering::Relaxed))?;
+        }
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn results_arrive_in_seed_order_even_if_the_first_seed_is_slow() {
+        let work = |seed| {
+            std::thread::sleep(std::time::Duration::from_millis(if seed == 1 { 50 } else { 0 }));
+            seed
+        };
+        let mut seen = Vec::new();
+        let consume = |seed| {
+            seen.push(seed);
+            Ok(())
+        };
+        map_in_order(1..=1000, work, consume).unwrap();
+        assert_eq!(seen, (1..=1000).collect::<Vec<_>>());
+    }
 }

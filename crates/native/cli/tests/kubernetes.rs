@@ -1,4 +1,4 @@
-//! What Kubernetes does over the lab's etcd: a text script for each claim, named for it.
+//! Kubernetes on top of the lab's etcd. Each test replays the transcript of the same name.
 
 use lab::{CaseOutcome, run_case};
 
@@ -17,16 +17,16 @@ macro_rules! scripts {
 }
 
 scripts! {
-    a_cron_job_makes_a_job_each_time_and_keeps_the_last
-    a_deployment_becomes_pods_and_takes_them_with_it
-    a_job_counts_its_pods_and_gives_up_in_time
-    a_namespace_goes_with_all_that_is_in_it
-    a_secret_lies_in_etcd_in_clear
-    a_slip_in_an_image_is_seen_and_rolled_back
-    a_stateful_set_makes_and_ends_its_pods_in_order
-    an_object_is_put_past_the_api_server
-    flags_that_do_nothing_say_so
-    keys_of_certificates_are_looked_at_first
-    who_deletes_keys_gets_others
-    writes_wait_for_a_majority
+    a_cron_job_creates_jobs_on_schedule_and_limits_its_history
+    a_deployment_creates_pods_and_deleting_it_removes_them
+    a_job_counts_its_pods_and_fails_at_its_limit
+    deleting_a_namespace_deletes_its_objects
+    a_secret_is_stored_unencrypted_in_etcd
+    a_mistyped_image_is_reported_and_rolled_back
+    a_stateful_set_creates_and_deletes_its_pods_in_order
+    an_object_can_be_written_directly_to_etcd
+    ignored_flags_are_reported
+    certificate_keys_are_checked_first
+    objects_deleted_in_etcd_are_recreated
+    writes_wait_for_a_quorum
 }

@@ -1,14 +1,14 @@
-//! The lessons of the project hold, and `etcd-lab lessons check` finds planted faults: each with file
-//! and line, and with exit status 1.
+//! The project's lessons pass `etcd-lab lessons check`, and the check reports each injected mistake
+//! with its file and line and exits with status 1.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// Exit status and standard output of the check over a folder.
+/// Exit status and standard output of checking a directory.
 fn check(dir: &Path, words: &[&str]) -> (i32, String) {
     let mut command = Command::new(env!("CARGO_BIN_EXE_etcd-lab"));
     command.args(["lessons", "check"]).args(words).arg(dir);
-    let output = command.output().expect("it can be started");
+    let output = command.output().expect("the program starts");
     let text = String::from_utf8_lossy(&output.stdout).into_owned();
     (output.status.code().unwrap_or(-1), text)
 }
@@ -26,8 +26,8 @@ fn every_lesson_holds() {
     assert!(count >= 1, "no lesson was run:\n{text}");
 }
 
-/// A lesson with one step, and what a test makes of its two files.
-struct Planted {
+/// The files of a one-step lesson, which a test can modify.
+struct TestLesson {
     manifest: String,
     text: String,
     /// Empty for none.
@@ -106,25 +106,25 @@ Because.
 Well done.
 ";
 
-impl Planted {
-    fn new() -> Planted {
-        Planted { manifest: MANIFEST.into(), text: TEXT.into(), fixture: String::new() }
+impl TestLesson {
+    fn new() -> TestLesson {
+        TestLesson { manifest: MANIFEST.into(), text: TEXT.into(), fixture: String::new() }
     }
 
-    fn manifest(from: &str, to: &str) -> Planted {
+    fn manifest(from: &str, to: &str) -> TestLesson {
         assert!(MANIFEST.contains(from), "{from}");
-        Planted { manifest: MANIFEST.replacen(from, to, 1), ..Planted::new() }
+        TestLesson { manifest: MANIFEST.replacen(from, to, 1), ..TestLesson::new() }
     }
 
-    fn text(from: &str, to: &str) -> Planted {
+    fn text(from: &str, to: &str) -> TestLesson {
         assert!(TEXT.contains(from), "{from}");
-        Planted { text: TEXT.replacen(from, to, 1), ..Planted::new() }
+        TestLesson { text: TEXT.replacen(from, to, 1), ..TestLesson::new() }
     }
 
-    /// Exit status and output, without the folder's name.
+    /// Exit status and output, without the directory's name.
     fn check(&self, name: &str) -> (i32, String) {
         let dir = std::env::temp_dir().join(format!("lessons-{}-{name}", std::process::id()));
-        std::fs::create_dir_all(dir.join("x1")).expect("a folder");
+        std::fs::create_dir_all(dir.join("x1")).expect("a directory");
         let index = "[[track]]\nid = \"t\"\ntitle = { en = \"T\" }\nlessons = [\"x1\"]\n";
         let files = [
             ("index.toml", index),
@@ -132,48 +132,52 @@ impl Planted {
             ("x1/en.md", self.text.as_str()),
             ("fixtures/few.txt", self.fixture.as_str()),
         ];
-        std::fs::create_dir_all(dir.join("fixtures")).expect("a folder");
+        std::fs::create_dir_all(dir.join("fixtures")).expect("a directory");
         for (path, text) in files {
             std::fs::write(dir.join(path), text).expect("a file");
         }
+        // Operating systems and editors leave files like these behind. The check must ignore them.
+        for path in [".DS_Store", "Thumbs.db", "x1/.en.md.swp", "x1/._en.md", "x1/picture.png"] {
+            std::fs::write(dir.join(path), [0xff, 0xfe]).expect("a file");
+        }
         let (code, output) = check(&dir, &[]);
-        std::fs::remove_dir_all(&dir).expect("the folder is ours");
+        std::fs::remove_dir_all(&dir).expect("the directory can be removed");
         (code, output.replace(&format!("{}/", dir.display()), ""))
     }
 }
 
 #[test]
 fn a_good_lesson_passes() {
-    let (code, text) = Planted::new().check("good");
+    let (code, text) = TestLesson::new().check("good");
     assert_eq!(code, 0, "{text}");
     assert!(text.contains("1 steps,   3 right and   2 wrong ways,  1 shown"), "{text}");
 }
 
-/// Keys of a fixture are there as the learner begins, and the start's script has run after them.
+/// The fixture's keys are written first, then the start script runs, then the first step begins.
 #[test]
-fn a_fixture_and_a_start_are_played_first() {
+fn the_fixture_and_the_start_script_run_before_the_first_step() {
     let with = "\nmembers = 1\nfixture = \"few\"\nstart = \"etcdctl del /f/2\\nexport X=1\"\n";
-    let mut planted = Planted::manifest("\nmembers = 1\n", with);
+    let mut lesson = TestLesson::manifest("\nmembers = 1\n", with);
     let check =
         "check = 'key(a)==1 && count(/f/)==2 && key(\"/f/it_s, so\")==\"a b\" && env(X)==1'";
-    planted.manifest = planted.manifest.replacen("check = 'key(a)==1'", check, 1);
-    planted.fixture = "# few\n/f/1\tone\n/f/2\ttwo\n/f/it_s, so\ta b\n".into();
-    let (code, text) = planted.check("fixture");
+    lesson.manifest = lesson.manifest.replacen("check = 'key(a)==1'", check, 1);
+    lesson.fixture = "# few\n/f/1\tone\n/f/2\ttwo\n/f/it_s, so\ta b\n".into();
+    let (code, text) = lesson.check("fixture");
     assert_eq!(code, 0, "{text}");
 }
 
 #[test]
-fn planted_faults_are_found_with_file_and_line() {
+fn mistakes_are_reported_with_file_and_line() {
     let start = "\nstart = \"etcdctl put a 1\"\n";
-    for (name, planted, finding) in [
+    for (name, lesson, finding) in [
         (
             "start",
-            Planted::manifest("\nmembers = 1\n", &format!("\nmembers = 1{start}")),
+            TestLesson::manifest("\nmembers = 1\n", &format!("\nmembers = 1{start}")),
             "x1/lesson.toml:6: step put: the step passes before anything is done",
         ),
         (
             "solution",
-            Planted::manifest(
+            TestLesson::manifest(
                 "\"etcdctl put a 1\"\nright = [",
                 "\"etcdctl get a\"\nright = [\"etcdctl put a 1\", ",
             ),
@@ -181,64 +185,64 @@ fn planted_faults_are_found_with_file_and_line() {
         ),
         (
             "right",
-            Planted::manifest("\"etcdctl put -- a 1\"", "\"etcdctl put a 3\""),
+            TestLesson::manifest("\"etcdctl put -- a 1\"", "\"etcdctl put a 3\""),
             "x1/lesson.toml:5: step put: a right way does not pass: etcdctl put a 3: key a is 3, not 1",
         ),
         (
             "wrong",
-            Planted::manifest("\"etcdctl put a 2\"", "\"etcdctl put a '1'\""),
+            TestLesson::manifest("\"etcdctl put a 2\"", "\"etcdctl put a '1'\""),
             "x1/lesson.toml:15: a wrong way passes: etcdctl put a '1'",
         ),
         (
             "reason",
-            Planted::manifest("key a is 2", "the moon is full"),
-            "x1/lesson.toml:15: a wrong way is told \"key a is 2, not 1\", without \"the moon is full\"",
+            TestLesson::manifest("key a is 2", "the moon is full"),
+            "x1/lesson.toml:15: a wrong way fails with \"key a is 2, not 1\", expected \"the moon is full\"",
         ),
         (
             "check",
-            Planted::manifest("'key(a)==1'", "'key(a==1'"),
+            TestLesson::manifest("'key(a)==1'", "'key(a==1'"),
             "x1/lesson.toml:12: the check of goal stored cannot be read: column 9: here `,`",
         ),
         (
             "endless",
-            Planted::manifest("\"etcdctl put -- a 1\"", "\"sleep 1000\""),
+            TestLesson::manifest("\"etcdctl put -- a 1\"", "\"sleep 1000\""),
             "x1/lesson.toml:5: step put: a right way fails: does not end: sleep 1000",
         ),
         (
             "goal",
-            Planted::text("### goal stored\n\nThe key `a` holds 1.\n\n", ""),
+            TestLesson::text("### goal stored\n\nThe key `a` holds 1.\n\n", ""),
             "x1/en.md:5: goal stored of step put has no text",
         ),
         (
             "shown",
-            Planted::text("etcdctl get a\n", "etcdctl gte a\n"),
-            "x1/en.md:31: these lines end with status 1",
+            TestLesson::text("etcdctl get a\n", "etcdctl gte a\n"),
+            "x1/en.md:31: these commands exit with status 1",
         ),
         (
             "fails",
-            Planted::text("```run\n", "```run fails\n"),
-            "x1/en.md:31: these lines succeed, but `run fails` says otherwise",
+            TestLesson::text("```run\n", "```run fails\n"),
+            "x1/en.md:31: these commands succeed, but the block is marked `run fails`",
         ),
         (
             "quoted",
-            Planted::text("Store 1 under `a`.", "Try `etcdctl get b`."),
+            TestLesson::text("Store 1 under `a`.", "Try `etcdctl get b`."),
             "x1/en.md:7: no way runs `etcdctl get b`",
         ),
     ] {
-        let (code, text) = planted.check(name);
+        let (code, text) = lesson.check(name);
         assert_eq!(code, 1, "{name}: {text}");
         assert!(text.lines().any(|line| line.starts_with(finding)), "{name}: {text}");
     }
 }
 
 #[test]
-fn a_step_that_time_alone_passes_says_so() {
+fn a_step_that_passes_by_waiting_must_declare_it() {
     let manifest = |waits: &str| {
         let check = "check = 'key(a)==1 || seconds()>=1'";
         let text = MANIFEST.replacen("check = 'key(a)==1'", check, 1);
-        // No way is wrong where waiting is right, so those are taken for right ones.
+        // If waiting passes the step, its wrong ways pass too.
         let text = text.replacen("settle_s = 2", &format!("settle_s = 2{waits}"), 1);
-        Planted { manifest: text, ..Planted::new() }
+        TestLesson { manifest: text, ..TestLesson::new() }
     };
     let (_, text) = manifest("").check("waits-not");
     assert!(text.contains("the step passes before anything is done"), "{text}");
@@ -247,9 +251,9 @@ fn a_step_that_time_alone_passes_says_so() {
     assert!(text.contains("a wrong way passes: etcdctl put a 2"), "{text}");
 }
 
-/// A second step that cannot be done after one of the first's right ways, or after what its text shows.
+/// A right way or an example block of the first step makes the second step impossible.
 #[test]
-fn a_way_that_leads_nowhere_is_found() {
+fn a_way_that_blocks_the_next_step_is_reported() {
     let step = &MANIFEST[MANIFEST.find("[[step]]").expect("a step")..];
     let second = step
         .replace("\"put\"", "\"more\"")
@@ -263,11 +267,11 @@ fn a_way_that_leads_nowhere_is_found() {
     let more = TEXT[text_at..text_end].replace("step put", "step more");
     let more = more.replace(" a 1", " b 1").replace("get a", "get b").replace("`a`", "`b`");
     let text = TEXT.replacen("## quiz", &format!("{more}## quiz"), 1);
-    let both = Planted { manifest: format!("{MANIFEST}\n{second}"), text, ..Planted::new() };
+    let both = TestLesson { manifest: format!("{MANIFEST}\n{second}"), text, ..TestLesson::new() };
     let (code, output) = both.check("two");
     assert_eq!(code, 0, "{output}");
 
-    let mut blocked = Planted { text: both.text.clone(), ..Planted::new() };
+    let mut blocked = TestLesson { text: both.text.clone(), ..TestLesson::new() };
     blocked.manifest =
         both.manifest.replacen("\"etcdctl put -- a 1\"", "\"etcdctl put a 1\\nlab stop m1\"", 1);
     let (code, output) = blocked.check("blocked");
@@ -276,13 +280,13 @@ fn a_way_that_leads_nowhere_is_found() {
     assert!(code == 1 && output.contains(way), "{output}");
 
     let text = both.text.replacen("```run\netcdctl get a", "```run\nlab stop m1", 1);
-    let (code, output) = Planted { text, ..both }.check("shown-blocks");
-    let shown = "step put: after what its text shows, step more cannot be done";
+    let (code, output) = TestLesson { text, ..both }.check("shown-blocks");
+    let shown = "step put: after the examples in its text, step more cannot be done";
     assert!(code == 1 && output.contains(shown), "{output}");
 }
 
 #[test]
-fn a_lesson_or_step_that_is_not_there_is_an_error() {
+fn an_unknown_lesson_or_step_is_an_error() {
     let (code, _) = check(&lessons(), &["--lesson", "nothing"]);
     assert_eq!(code, 2);
     let (code, _) = check(&lessons(), &["--lesson", "v1", "--step", "nothing"]);

@@ -1,5 +1,5 @@
-//! `etcd-lab sh --scene`: the project's scenes by name, anybody's by file, and what is said of those that are
-//! not there or not right. That what the project's scenes say of themselves is true, `lessons check` proves.
+//! `etcd-lab sh --scene`: built-in scenes, scene files, and the errors for unknown or invalid scenes.
+//! `lessons check` verifies the `holds` conditions of the built-in scenes.
 
 use std::io::Write;
 use std::process::{Command, Output, Stdio};
@@ -19,31 +19,31 @@ fn sh(words: &[&str], script: &str) -> Output {
     let mut command = Command::new(env!("CARGO_BIN_EXE_etcd-lab"));
     command.arg("sh").args(words).stdin(Stdio::piped());
     command.stdout(Stdio::piped()).stderr(Stdio::piped());
-    let mut child = command.spawn().expect("it can be started");
-    // One that refuses its arguments does not read.
-    let _ = child.stdin.take().expect("it was asked for").write_all(script.as_bytes());
-    child.wait_with_output().expect("it ends")
+    let mut child = command.spawn().expect("the program starts");
+    // The program does not read its input if it rejects its arguments.
+    let _ = child.stdin.take().expect("stdin is piped").write_all(script.as_bytes());
+    child.wait_with_output().expect("the program exits")
 }
 
-/// What is printed for a script after the scene in a file with this text.
-fn after(name: &str, scene: &str, script: &str) -> (Option<i32>, String) {
+/// Writes the scene to a file, runs the script in it, and returns the exit status and all output.
+fn run_in_scene(name: &str, scene: &str, script: &str) -> (Option<i32>, String) {
     let file = std::env::temp_dir().join(format!("scene-{}-{name}.toml", std::process::id()));
     std::fs::write(&file, scene).expect("a file");
     let path = file.to_str().expect("a path");
     let output = sh(&["--scene", path], script);
-    std::fs::remove_file(&file).expect("it is ours");
+    std::fs::remove_file(&file).expect("the file can be removed");
     let text = [output.stdout, output.stderr].concat();
     (output.status.code(), String::from_utf8_lossy(&text).replace(path, "FILE"))
 }
 
 #[test]
-fn a_script_finds_what_the_scene_has_left_and_prints_only_its_own() {
-    let (code, text) = after("good", SCENE, "etcdctl get name; exit 3");
+fn a_script_sees_the_state_of_the_scene_but_not_its_output() {
+    let (code, text) = run_in_scene("good", SCENE, "etcdctl get name; exit 3");
     assert_eq!((code, text.as_str()), (Some(3), "name\nAlice\n"));
 }
 
 #[test]
-fn an_error_in_a_scene_is_told_with_file_line_and_reason() {
+fn an_error_in_a_scene_is_reported_with_file_line_and_reason() {
     for (name, from, to, finding) in [
         ("field", "seed = 2", "sed = 2", "FILE:2: unknown field `sed`"),
         ("members", "members = 1", "members = 9", "FILE:1: members are 1 to 7"),
@@ -52,37 +52,38 @@ fn an_error_in_a_scene_is_told_with_file_line_and_reason() {
         ("title", "{ en = \"One\" }", "{ de = \"Eins\" }", "FILE:8: there is no title in en"),
         ("about", "`name`.", "`name.", "FILE:9: this code is never closed"),
         ("spot", "seed = 2", "picture = [\"moon\"]", "FILE:2: a scene begins with log"),
-        ("start", "echo of", "false; #", "ends with status 1"),
+        ("start", "echo of", "false; #", "exited with status 1"),
+        ("holds", "==\"Alice", "==\"Bob", "FILE:7: key(name)==\"Bob\" does not hold"),
     ] {
         assert!(SCENE.contains(from), "{from}");
-        let (code, text) = after(name, &SCENE.replacen(from, to, 1), "true");
+        let (code, text) = run_in_scene(name, &SCENE.replacen(from, to, 1), "true");
         assert!(code == Some(2) && text.contains(finding), "{name}: {text}");
     }
 }
 
 #[test]
-fn an_unknown_scene_gets_the_list_and_a_scene_stands_for_itself() {
-    let said = |words: &[&str]| {
+fn unknown_scenes_and_conflicting_options_are_rejected() {
+    let error_of = |words: &[&str]| {
         let output = sh(words, "");
         assert_eq!(output.status.code(), Some(2), "{words:?}");
         String::from_utf8_lossy(&output.stderr).into_owned()
     };
-    let text = said(&["--scene", "moon"]);
+    let text = error_of(&["--scene", "moon"]);
     assert!(
         text.contains(
-            "there is no scene moon; there are api-server, certificates, kubeadm, kubeadm-ha, "
+            "unknown scene 'moon'; available scenes: api-server, certificates, kubeadm, kubeadm-ha, "
         ),
         "{text}"
     );
-    let text = said(&["--scene", "split-vote", "--members", "5"]);
-    assert!(text.contains("--scene and --members: the scene says that"), "{text}");
-    let text = said(&["--scene", "no/such.toml"]);
+    let text = error_of(&["--scene", "split-vote", "--members", "5"]);
+    assert!(text.contains("cannot be used with '--members"), "{text}");
+    let text = error_of(&["--scene", "no/such.toml"]);
     assert!(text.contains("no/such.toml: "), "{text}");
 }
 
-/// The notes' own lines; kubectl's columns are today's.
+/// The commands come from the course notes. The columns are those of a current kubectl.
 #[test]
-fn the_scene_of_2018_has_the_listings_of_the_notes() {
+fn the_2018_scene_matches_the_listings_in_the_course_notes() {
     let lines = "kubectl get pods -n kube-system --no-headers | awk '{ print $1, $2, $3, $4 }'\n\
                  kubectl exec etcd-master -n kube-system -- sh -c \"ETCDCTL_API=3 etcdctl \
                  --cert=/etc/kubernetes/pki/etcd/server.crt --key=/etc/kubernetes/pki/etcd/server.key \
@@ -121,7 +122,7 @@ fn the_scene_of_2018_has_the_listings_of_the_notes() {
 }
 
 #[test]
-fn a_key_of_2018_needs_its_certificates_and_one_range() {
+fn etcdctl_in_the_2018_scene_needs_certificates_and_a_single_range() {
     let etcdctl = "kubectl exec etcd-master -n kube-system -- sh -c \"ETCDCTL_API=3 etcdctl get / \
                    --prefix --keys-only";
     let files = "--cacert /etc/kubernetes/pki/etcd/ca.crt --cert /etc/kubernetes/pki/etcd/server.crt \
@@ -140,20 +141,20 @@ fn a_key_of_2018_needs_its_certificates_and_one_range() {
 }
 
 #[test]
-fn a_cluster_that_kubeadm_has_made_is_simulated_and_no_other() {
+fn sim_accepts_only_kubeadm_scenes() {
     let sim = |words: &[&str]| {
         let mut command = Command::new(env!("CARGO_BIN_EXE_etcd-lab"));
         let output = command.args(["sim", "--seeds", "3..3", "--for", "2s"]).args(words).output();
-        let output = output.expect("it can be started");
+        let output = output.expect("the program starts");
         let text = [output.stdout, output.stderr].concat();
         (output.status.code(), String::from_utf8_lossy(&text).into_owned())
     };
     let (code, text) = sim(&["--scene", "kubeadm"]);
     assert!(code == Some(0) && text.contains("\n1 passed, 0 failed"), "{text}");
     for (words, why) in [
-        (&["--scene", "split-vote"][..], "split-vote is no Kubernetes cluster on machines"),
-        (&["--scene", "moon"], "there is no scene moon"),
-        (&["--scene", "kubeadm", "--machines", "1"], "no other option can"),
+        (&["--scene", "split-vote"][..], "split-vote is not a Kubernetes cluster on machines"),
+        (&["--scene", "moon"], "unknown scene 'moon'"),
+        (&["--scene", "kubeadm", "--machines", "1"], "cannot be used with --machines"),
     ] {
         let (code, text) = sim(words);
         assert!(code == Some(2) && text.contains(why), "{words:?}: {text}");

@@ -1,8 +1,12 @@
-//! The tests of `cli` in one program: each file is a module.
+//! All integration tests of the crate, linked as one program with a module per file.
 
+mod arguments;
 mod kubernetes;
 mod lessons;
 mod promises;
 mod real;
 mod scenes;
+mod scripts;
+mod support;
+mod terminal;
 mod unit_files;

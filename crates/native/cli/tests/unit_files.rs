@@ -1,5 +1,5 @@
-//! Unit files beside the real systemd's reader: those that lessons, scenes and notes write pass it, and what it
-//! complains about, the lab complains about in the same words.
+//! Compares the lab with `systemd-analyze verify`. The unit files in lessons, scenes and course notes
+//! must pass it, and the lab must report invalid unit files with the same messages.
 
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
@@ -7,28 +7,28 @@ use std::process::{Command, Stdio};
 
 const SKIPPED: &str = "there is no systemd-analyze on this machine to compare with";
 
-/// What `systemd-analyze verify` says of a unit file; None where there is none.
+/// The messages of `systemd-analyze verify` for a unit file, or None if it is not installed.
 fn verify(name: &str, text: &str) -> Option<Vec<String>> {
     let dir = std::env::temp_dir().join(format!("etcd-lab-units-{}", std::process::id()));
     std::fs::create_dir_all(&dir).expect("a directory");
     let path = dir.join(name);
     std::fs::write(&path, text).expect("a file");
     let output = Command::new("systemd-analyze").arg("verify").arg(&path).output();
-    std::fs::remove_file(&path).expect("it was there");
+    std::fs::remove_file(&path).expect("the file can be removed");
     let text = String::from_utf8_lossy(&output.ok()?.stderr).into_owned();
-    let folder = format!("{}/", dir.display());
-    Some(text.lines().map(|line| line.replace(&folder, "")).collect())
+    let prefix = format!("{}/", dir.display());
+    Some(text.lines().map(|line| line.replace(&prefix, "")).collect())
 }
 
-/// What the console of a scene prints for a script.
+/// The standard output of a script that runs in a scene.
 fn console(scene: &str, script: &str) -> String {
     let mut command = Command::new(env!("CARGO_BIN_EXE_etcd-lab"));
     command.args(["sh", "--scene", scene]).stdin(Stdio::piped()).stdout(Stdio::piped());
-    let mut running = command.stderr(Stdio::null()).spawn().expect("it can be started");
+    let mut running = command.stderr(Stdio::null()).spawn().expect("the program starts");
     let mut input = running.stdin.take().expect("a pipe");
-    input.write_all(script.as_bytes()).expect("it reads");
+    input.write_all(script.as_bytes()).expect("the program reads its input");
     drop(input);
-    let output = running.wait_with_output().expect("it ends");
+    let output = running.wait_with_output().expect("the program exits");
     String::from_utf8_lossy(&output.stdout).into_owned()
 }
 
@@ -37,7 +37,7 @@ fn read(path: &str) -> String {
     std::fs::read_to_string(root.expect("the root").join(path)).expect(path)
 }
 
-/// The lines that a transcript enters.
+/// The commands of a transcript.
 fn entered(transcript: &str) -> String {
     let lines = transcript.lines();
     let lines = lines.filter_map(|line| line.strip_prefix("$ ").or(line.strip_prefix("> ")));
@@ -51,7 +51,7 @@ fn solved(manifest: &str) -> String {
 }
 
 #[test]
-fn unit_files_that_are_written_here_pass_the_real_reader() {
+fn the_projects_unit_files_pass_systemd_analyze() {
     if verify("x.service", "[Service]\nExecStart=/bin/true\n").is_none() {
         test_support::skip(SKIPPED);
         return;
@@ -70,7 +70,7 @@ fn unit_files_that_are_written_here_pass_the_real_reader() {
             printed.split("== ").filter(|part| part.contains("\nExecStart=")).collect();
         assert!(units.len() >= count, "{scene}: {} unit files in {printed}", units.len());
         for unit in units {
-            // This machine has no etcd there.
+            // systemd checks that the program exists, and etcd may not be installed.
             let text = unit.split_once('\n').map_or("", |(_, text)| text);
             let text = text
                 .replace("/usr/local/bin/etcd", "/bin/true")
@@ -80,8 +80,8 @@ fn unit_files_that_are_written_here_pass_the_real_reader() {
     }
 }
 
-/// Each has something wrong.
-const ODD: &[&str] = &[
+/// Unit files with at least one mistake each.
+const INVALID: &[&str] = &[
     "[Unit]\nColour=red\n[Service]\nExecStart=/bin/true\nRetsart=always\nnonsense\n[Instal]\nWantedBy=x\n",
     "[Service]\nExecStart=/bin/true\nType=foo\nRestart=yes\nRestartSec=x\nTimeoutStartSec=-1\nTimeoutStopSec=x\n",
     "[Service]\nExecStart=/bin/true\nKillSignal=FOO\nEnvironment=ABC\nEnvironmentFile=rel\nRemainAfterExit=maybe\n",
@@ -97,22 +97,22 @@ const ODD: &[&str] = &[
 ];
 
 #[test]
-fn what_the_real_reader_complains_about_is_told_here() {
+fn invalid_unit_files_get_the_messages_of_systemd() {
     let mut script = String::new();
-    for (at, text) in ODD.iter().enumerate() {
+    for (at, text) in INVALID.iter().enumerate() {
         script += &format!("cat > /etc/systemd/system/odd-{at}.service <<'END'\n{text}END\n");
         script += &format!("systemctl status odd-{at} > /dev/null\n");
     }
-    let told = console("scratch", &(script + "journalctl -o cat\n"));
-    for (at, text) in ODD.iter().enumerate() {
+    let journal = console("scratch", &(script + "journalctl -o cat\n"));
+    for (at, text) in INVALID.iter().enumerate() {
         let name = format!("odd-{at}.service");
         let Some(mut real) = verify(&name, text) else {
             test_support::skip(SKIPPED);
             return;
         };
-        // Those are systemctl's words.
+        // These lines come from systemctl and are not in the journal.
         real.retain(|line| !line.starts_with("Unit "));
-        let ours: Vec<String> = told
+        let ours: Vec<String> = journal
             .lines()
             .filter(|line| line.contains(&name))
             .map(|line| line.replace("/etc/systemd/system/", ""))

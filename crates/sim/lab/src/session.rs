@@ -42,6 +42,8 @@ pub enum LabEvent {
         exec: u64,
         stderr: bool,
         text: String,
+        /// The output as the program wrote it. `text` has U+FFFD in place of invalid UTF-8.
+        bytes: bytes::Bytes,
     },
     Done {
         exec: u64,
@@ -407,7 +409,7 @@ impl Lab {
                 if let Some(output) = self.outputs.get_mut(&exec) {
                     output.extend_from_slice(&text);
                 }
-                LabEvent::Output { exec, stderr, text: to_text(&text) }
+                LabEvent::Output { exec, stderr, text: to_text(&text), bytes: text }
             }
             HostOutput::Done { exec, code } => {
                 let exec = self.seats.end(exec);

@@ -1,43 +1,58 @@
-//! `etcd-lab lessons check`: the texts of the lessons are sound, and each step can be done, but not by
-//! accident and not by a wrong way.
+//! `etcd-lab lessons check`: validates the lesson files and runs every step. A step must pass with
+//! its solutions, and must not pass with a wrong answer or with no input at all.
 
 mod prove;
 
 use std::path::Path;
 
+use clap::{Arg, ArgMatches, Command, ValueHint};
 use lesson::{Compiled, Files};
 
-use crate::args::Args;
-use prove::{Report, prove, prove_scene};
+use crate::error::Result;
+use crate::output::{Progress, outln};
+use crate::{args, scenes};
+use prove::{Report, prove};
 
-/// Where the lessons are, seen from the project's root.
-const DIR: &str = "lessons";
+const EXAMPLES: &str = "\
+Examples:
+  etcd-lab lessons check my-lessons
+  etcd-lab lessons check --lesson v1 --step put";
 
-pub(crate) fn run(words: &[String]) -> Result<u8, String> {
-    let Some((what, words)) = words.split_first() else { return Err("check".into()) };
-    let args = Args::parse(words, &["lesson", "step"])?;
-    match what.as_str() {
-        "check" => check(&args),
-        other => Err(format!("'{other}' is not check")),
+pub(crate) fn command() -> Command {
+    let dir = Arg::new("dir").value_name("DIR").value_hint(ValueHint::DirPath);
+    let check = args::command("check", "Validate lessons and scenes, and run every step")
+        .arg(dir.default_value("lessons").help("Directory that contains index.toml"))
+        .arg(args::option("lesson", "ID", "Check only this lesson"))
+        .arg(args::option("step", "ID", "Check only this step; use it with --lesson"))
+        .after_help(EXAMPLES);
+    args::command("lessons", "Check lesson files")
+        .subcommand_required(true)
+        .subcommand(check)
+        .after_help(EXAMPLES)
+}
+
+pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
+    match matches.subcommand() {
+        Some(("check", matches)) => check(matches),
+        _ => unreachable!("clap requires a subcommand"),
     }
 }
 
-fn check(args: &Args) -> Result<u8, String> {
-    let dir = match &args.rest[..] {
-        [] => DIR,
-        [dir] => dir.trim_end_matches('/'),
-        [_, other, ..] => return Err(format!("unexpected argument '{other}'")),
-    };
-    let only = args.text("lesson");
+fn check(matches: &ArgMatches) -> Result<u8> {
+    let dir: String = args::value(matches, "dir");
+    let dir = dir.trim_end_matches('/');
+    let only = args::text(matches, "lesson");
     let course = lesson::compile(&read(Path::new(dir))?);
     let is_wanted = |file: &str| {
-        only.is_none_or(|id| file.split_once('/').is_none_or(|(folder, _)| folder == id))
+        only.is_none_or(|id| file.split_once('/').is_none_or(|(lesson, _)| lesson == id))
     };
     let mut failed = 0;
     for problem in course.problems.iter().filter(|problem| is_wanted(&problem.file)) {
-        println!("{dir}/{problem}");
+        outln!("{dir}/{problem}")?;
         failed += 1;
     }
+    let total = only.map_or(course.lessons.len() + course.scenes.len(), |_| 1);
+    let progress = Progress::bar(total as u64, "");
     let mut count = 0;
     for compiled in &course.lessons {
         let id = compiled.lessons.first().map_or("", |lesson| lesson.id.as_str());
@@ -45,12 +60,14 @@ fn check(args: &Args) -> Result<u8, String> {
             continue;
         }
         count += 1;
-        let (report, problems) = prove(compiled, args.text("step"))?;
+        progress.set_message(format_args!("lesson {id}"));
+        let (report, problems) = prove(compiled, args::text(matches, "step"))?;
         for problem in &problems {
-            println!("{dir}/{problem}");
+            outln!("{dir}/{problem}")?;
         }
         failed += problems.len();
-        println!("{}", line(id, compiled, &report));
+        progress.advance();
+        outln!("{}", line(id, compiled, &report))?;
     }
     let mut scenes = 0;
     for scene in course.scenes.iter().filter(|_| only.is_none()) {
@@ -59,25 +76,30 @@ fn check(args: &Args) -> Result<u8, String> {
             0 => format!("{} members", options.members),
             count => format!("{count} machines"),
         };
-        match prove_scene(scene) {
-            Ok(seconds) => println!(
+        progress.set_message(format_args!("scene {name}"));
+        match scenes::check(scene) {
+            Ok(seconds) => outln!(
                 "scene {name}: etcd {}, {size}, {} checks hold after {seconds} virtual s",
                 options.profile,
                 scene.holds.len(),
-            ),
+            )?,
             Err(problems) => {
                 for problem in &problems {
-                    println!("{dir}/{problem}");
+                    outln!("{dir}/{problem}")?;
                 }
                 failed += problems.len();
             }
         }
         scenes += 1;
+        progress.advance();
     }
     if count + scenes + failed == 0 {
-        return Err(format!("no such lesson: {}", only.unwrap_or("there is none")));
+        return Err(match only {
+            Some(id) => format!("{dir} has no lesson '{id}'").into(),
+            None => format!("{dir} has no lessons").into(),
+        });
     }
-    println!("{count} lessons were run, {failed} problems");
+    outln!("{count} lessons were run, {failed} problems")?;
     Ok(u8::from(failed > 0))
 }
 
@@ -97,23 +119,36 @@ fn line(id: &str, compiled: &Compiled, report: &Report) -> String {
     )
 }
 
-/// The texts below a folder, by their paths in it.
-pub(crate) fn read(dir: &Path) -> Result<Files, String> {
+/// Reads the lesson and scene files below `root`, keyed by relative path. Hidden entries and other
+/// files, such as images or an editor's swap files, are ignored.
+fn read(root: &Path) -> Result<Files, String> {
     let mut files = Files::new();
-    let mut folders = vec![String::new()];
-    while let Some(folder) = folders.pop() {
-        let path = dir.join(&folder);
-        let entries = std::fs::read_dir(&path).map_err(|e| format!("{}: {e}", path.display()))?;
-        for entry in entries {
-            let entry = entry.map_err(|e| e.to_string())?;
-            let name = format!("{folder}{}", entry.file_name().to_string_lossy());
-            if entry.path().is_dir() {
-                folders.push(format!("{name}/"));
-            } else {
-                let text = std::fs::read_to_string(entry.path());
-                files.insert(name.clone(), text.map_err(|e| format!("{name}: {e}"))?);
+    let mut dirs = vec![String::new()];
+    while let Some(dir) = dirs.pop() {
+        let path = root.join(&dir);
+        let dir_error = |error| format!("{}: {error}", path.display());
+        for entry in std::fs::read_dir(&path).map_err(dir_error)? {
+            let path = entry.map_err(dir_error)?.path();
+            let name = path.file_name().unwrap_or_default().to_string_lossy();
+            if name.starts_with('.') {
+                continue;
+            }
+            if path.is_dir() {
+                dirs.push(format!("{dir}{name}/"));
+            } else if is_lesson_file(&dir, &name) {
+                let text = std::fs::read_to_string(&path);
+                let text = text.map_err(|error| format!("{}: {error}", path.display()))?;
+                files.insert(format!("{dir}{name}"), text);
             }
         }
     }
     Ok(files)
+}
+
+fn is_lesson_file(dir: &str, name: &str) -> bool {
+    match dir {
+        "" => name.ends_with(".toml"),
+        _ if dir.starts_with("fixtures/") => name.ends_with(".txt"),
+        _ => name.ends_with(".toml") || name.ends_with(".md"),
+    }
 }

@@ -1,4 +1,4 @@
-# Downgrades, as far as one member can go with them.
+# Downgrades, as far as a one-member cluster supports them.
 e() {
   etcdctl "$@" 2>&1 | cat > out; status=${PIPESTATUS[0]}
   # Ids and times differ, and help is in other words.

@@ -1,4 +1,4 @@
-# Members come and go, as learners and as voters.
+# Adding and removing learners and voting members.
 e() {
   etcdctl "$@" 2>&1 | cat > out; status=${PIPESTATUS[0]}
   # Ids and times differ, and help is in other words.

@@ -1,4 +1,4 @@
-# Who may do what while auth is on: strangers, a user without a role, a user with one key, root.
+# Permissions with auth enabled: anonymous clients, a user without a role, a user with one key, root.
 e() {
   etcdctl "$@" 2>&1 | cat > out; status=${PIPESTATUS[0]}
   # Ids and times differ, and help is in other words.

@@ -12,7 +12,7 @@ for i in 1 2 3; do etcdctl put a$i $i > /dev/null; done
 etcdctl del a2 > /dev/null
 e watch a b c
 e watch a --rev=x
-# A watch ends with its time: its status is timeout's.
+# timeout stops each watch, so the exit status is that of timeout.
 w() {
   echo "$ watch $*"
   timeout 1 etcdctl watch "$@" > out 2>&1

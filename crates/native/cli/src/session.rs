@@ -1,0 +1,77 @@
+//! A running cluster, with direct access to the files of the machine that has the console.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use actor::{Actor, Answer, Ask, Console, HostInput, HostOutput, Prompt};
+use host::{Host, HostOptions};
+use lab::{InProcess, Lab, Micros, SessionOptions, WorldOptions};
+
+/// The lab's name for the console of its first machine, whatever that machine is called.
+pub(crate) const CONSOLE: &str = "client";
+pub(crate) const SECOND_US: Micros = 1_000_000;
+/// A cluster that has no leader after this time has failed to start.
+pub(crate) const LEADER_TIMEOUT_US: Micros = 60 * SECOND_US;
+/// The time after the first election by which all members have published their client URLs.
+pub(crate) const PUBLISH_US: Micros = SECOND_US;
+
+pub(crate) struct Session {
+    pub(crate) cluster: InProcess,
+    /// The first machine. Reading and writing its files takes no virtual time and runs no command.
+    pub(crate) host: Rc<RefCell<Host>>,
+}
+
+impl Session {
+    /// Starts a cluster and runs it until it has a leader. With `terminal`, its consoles are
+    /// interactive: programs read the lines that are entered while they run.
+    pub(crate) fn boot(options: SessionOptions, terminal: bool) -> Result<Session, String> {
+        let world = WorldOptions::new(options.seed);
+        let mut first = None;
+        let lab = Lab::with_console(options, world, Default::default(), |options| {
+            let host = Rc::new(RefCell::new(Host::new(HostOptions { terminal, ..options })));
+            first.get_or_insert_with(|| host.clone());
+            Box::new(SharedHost(host))
+        })?;
+        let mut cluster = InProcess::new(lab);
+        cluster.run_to_first_leader(LEADER_TIMEOUT_US)?;
+        Ok(Session { cluster, host: first.ok_or("the cluster has no machine")? })
+    }
+
+    /// Like [`Session::boot`], but also waits until the members have published their client URLs.
+    pub(crate) fn start(options: SessionOptions, terminal: bool) -> Result<Session, String> {
+        let mut session = Session::boot(options, terminal)?;
+        let leader_us = session.cluster.lab().first_leader_us().unwrap_or_default();
+        session.cluster.run_until(leader_us + PUBLISH_US);
+        Ok(session)
+    }
+}
+
+/// Lets the lab own a console while [`Session`] keeps a handle to the same host.
+struct SharedHost(Rc<RefCell<Host>>);
+
+impl Actor for SharedHost {
+    type Input = HostInput;
+    type Output = HostOutput;
+
+    fn turn(&mut self, now: Micros, inputs: Vec<HostInput>) -> Vec<HostOutput> {
+        self.0.borrow_mut().turn(now, inputs)
+    }
+
+    fn next_wake(&self) -> Option<Micros> {
+        self.0.borrow().next_wake()
+    }
+}
+
+impl Console for SharedHost {
+    fn prompts(&self) -> Vec<Prompt> {
+        self.0.borrow().prompts()
+    }
+
+    fn services(&self) -> Vec<(String, String)> {
+        self.0.borrow().services()
+    }
+
+    fn ask(&self, question: Ask) -> Answer {
+        self.0.borrow().ask(question)
+    }
+}

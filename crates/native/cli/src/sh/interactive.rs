@@ -1,0 +1,227 @@
+//! The interactive shell: alternates between the prompt and running a command.
+//!
+//! Virtual time stands still at the prompt. A command runs as fast as possible, except that it runs
+//! in real time while it waits for input, and once a virtual minute has passed since the last input
+//! (as `etcdctl watch` would otherwise use a whole core).
+
+use std::cell::RefCell;
+use std::collections::BTreeSet;
+use std::rc::Rc;
+use std::time::{Duration, Instant};
+
+use lab::{InProcess, LabEvent, Micros, SessionOptions};
+
+use super::copy::Copies;
+use super::keyboard::{Input, Keyboard, RawMode};
+use super::prompt::LineEditor;
+use super::{CommandSpinner, editor, print_output, syntax};
+use crate::error::Result;
+use crate::output::{self, errln, outln};
+use crate::session::{CONSOLE, SECOND_US, Session};
+
+/// How long after the last input a command runs as fast as possible, in virtual time.
+const FAST_US: Micros = 60 * SECOND_US;
+/// The step by which the clock advances in real time.
+const STEP_US: Micros = 50_000;
+/// How often a command that runs as fast as possible checks for Ctrl-C.
+const POLL_INTERVAL: Duration = Duration::from_millis(10);
+
+/// Runs the shell until the user exits, and returns the status of the last command. `lab profile`
+/// replaces the session.
+pub(super) fn run(session: &Rc<RefCell<Session>>, copies: &mut Copies) -> Result<i32> {
+    let mut editor = LineEditor::new(session.clone())?;
+    let mut shell = Shell::default();
+    print_banner(&session.borrow().cluster)?;
+    loop {
+        shell.run_command(&mut session.borrow_mut().cluster)?;
+        if shell.exiting && shell.running.is_empty() {
+            output::finish_line()?;
+            return Ok(shell.status);
+        }
+        if let Some(profile) = shell.next_profile.take() {
+            let options = session.borrow().cluster.lab().options().clone();
+            session.replace(Session::start(SessionOptions { profile, ..options }, true)?);
+            shell = Shell { keyboard: shell.keyboard, ..Shell::default() };
+            copies.copy_in(&session.borrow())?;
+            print_banner(&session.borrow().cluster)?;
+        }
+        // The session must not be borrowed here, because Tab completion reads it.
+        let prompt = shell.prompt(&session.borrow().cluster);
+        let input = shell.read(&mut editor, &prompt)?;
+        shell.send(&mut session.borrow_mut().cluster, input)?;
+    }
+}
+
+fn print_banner(cluster: &InProcess) -> Result<()> {
+    let SessionOptions { members, seed, profile, machines, .. } = cluster.lab().options();
+    if machines.is_empty() {
+        let leader_ms = cluster.lab().first_leader_us().unwrap_or(0) / 1000;
+        outln!(
+            "etcd-lab: {members} members, seed {seed}, profile {profile}; first leader after \
+             {leader_ms} ms of virtual time."
+        )?;
+    }
+    outln!("Press Tab to complete and Ctrl-D to exit.")
+}
+
+#[derive(Default)]
+struct Shell {
+    keyboard: Keyboard,
+    /// The ids of the entered lines that have not finished.
+    running: BTreeSet<u64>,
+    /// The command is incomplete, as after an opening quote, and needs another line.
+    incomplete: bool,
+    /// The virtual time of the last input.
+    last_input_us: Micros,
+    /// The exit status of the last command.
+    status: i32,
+    /// The program ends when the running command has finished.
+    exiting: bool,
+    /// The profile that `lab profile` has asked for.
+    next_profile: Option<String>,
+}
+
+impl Shell {
+    fn prompt(&self, cluster: &InProcess) -> String {
+        let (machine, prompt) = cluster.lab().prompt(CONSOLE);
+        match (self.incomplete, self.running.is_empty(), prompt.user.as_str()) {
+            (true, ..) => "> ".into(),
+            (_, false, _) => String::new(),
+            (_, _, "root") => format!("{machine}:{}$ ", prompt.cwd),
+            (_, _, user) => format!("{user}@{machine}:{}$ ", prompt.cwd),
+        }
+    }
+
+    /// Returns the next line that was typed ahead or pasted, or else prompts for one.
+    fn read(&mut self, editor: &mut LineEditor, prompt: &str) -> Result<Input> {
+        let input = match self.keyboard.next_for_prompt() {
+            Ok(input) => {
+                if let Input::Line(line) = &input {
+                    output::finish_line()?;
+                    errln!("{prompt}{line}");
+                }
+                input
+            }
+            Err(typed) => editor.read(prompt, &typed)?,
+        };
+        let Input::Line(text) = input else { return Ok(input) };
+        // A pasted block is entered line by line, since a line can log in to another machine or
+        // start a program that reads the following ones.
+        let line = match text.strip_suffix('\n').unwrap_or(&text).split_once('\n') {
+            Some((first, rest)) => {
+                self.keyboard.push_front(rest);
+                first
+            }
+            None => text.trim_end_matches('\n'),
+        };
+        editor.add_history(line);
+        Ok(Input::Line(line.to_string()))
+    }
+
+    /// Passes input to the lab's console.
+    fn send(&mut self, cluster: &mut InProcess, input: Input) -> Result<()> {
+        let lab = cluster.lab_mut();
+        let idle = self.running.is_empty();
+        // After `ssh` or `su`, `exit` only returns to the previous shell.
+        let in_first_shell = lab.prompt(CONSOLE).1.console == 0;
+        let input = match input {
+            Input::EndOfFile if idle => Input::Line("exit".into()),
+            input => input,
+        };
+        self.last_input_us = lab.now();
+        self.incomplete = false;
+        match input {
+            Input::Line(line) => {
+                if idle {
+                    self.exiting = in_first_shell && syntax::has_exit(&line);
+                }
+                self.running.insert(lab.exec(CONSOLE, &line)?);
+            }
+            Input::Interrupt if idle => {}
+            Input::Interrupt => {
+                self.exiting = false;
+                lab.interrupt(CONSOLE)?;
+            }
+            Input::EndOfFile => lab.end_of_input(CONSOLE)?,
+        }
+        Ok(())
+    }
+
+    /// Runs the cluster until the shell needs a line from the prompt.
+    fn run_command(&mut self, cluster: &mut InProcess) -> Result<()> {
+        let mut terminal = None;
+        let mut spinner: Option<CommandSpinner> = None;
+        let mut last_poll = Instant::now();
+        loop {
+            for event in cluster.take_events() {
+                if matches!(event, LabEvent::Edit { .. }) {
+                    // The editor needs the terminal for itself, with its normal settings.
+                    (terminal, spinner) = (None, None);
+                }
+                self.handle(cluster, event)?;
+            }
+            if self.running.is_empty() || self.incomplete {
+                return Ok(());
+            }
+            let terminal = match &mut terminal {
+                Some(terminal) => terminal,
+                none => none.insert(RawMode::enable()?),
+            };
+            let (now, fast_until) = (cluster.lab().now(), self.last_input_us + FAST_US);
+            let reading = cluster.lab().prompt(CONSOLE).1.is_reading;
+            if reading && let Some(input) = self.keyboard.next_for_program()? {
+                self.send(cluster, input)?;
+                // Deliver the input, so that the next iteration sees whether the program wants more.
+                cluster.run_until(now + 1_000);
+                continue;
+            }
+            if reading && cfg!(not(unix)) && now > self.last_input_us {
+                return Ok(());
+            }
+            let mut interrupted = false;
+            if reading || now >= fast_until {
+                spinner = None;
+                interrupted = self.keyboard.poll(terminal, Duration::from_micros(STEP_US))?;
+                cluster.run_until(now + STEP_US);
+            } else {
+                spinner.get_or_insert_with(|| CommandSpinner::new(now)).update(now);
+                if !cluster.run_window(fast_until) {
+                    cluster.run_until(fast_until);
+                }
+                if last_poll.elapsed() >= POLL_INTERVAL {
+                    last_poll = Instant::now();
+                    interrupted = self.keyboard.poll(terminal, Duration::ZERO)?;
+                }
+            }
+            if interrupted {
+                errln!("^C");
+                self.send(cluster, Input::Interrupt)?;
+            }
+        }
+    }
+
+    fn handle(&mut self, cluster: &mut InProcess, event: LabEvent) -> Result<()> {
+        match event {
+            LabEvent::Output { stderr, bytes, .. } => print_output(stderr, &bytes)?,
+            LabEvent::Done { exec, code, .. } => {
+                self.running.remove(&exec);
+                self.incomplete &= !self.running.is_empty();
+                // In `ssh host; exit`, the line is done for now when the remote prompt appears.
+                self.exiting &= cluster.lab().prompt(CONSOLE).1.console == 0;
+                self.status = code;
+            }
+            LabEvent::Taken { exec, .. } => _ = self.running.remove(&exec),
+            LabEvent::Unfinished { .. } => self.incomplete = true,
+            LabEvent::Profile { profile } => self.next_profile = Some(profile),
+            LabEvent::Edit { edit, path, text, .. } => {
+                let saved = editor::edit(&path, &text).unwrap_or_else(|error| {
+                    errln!("etcd-lab sh: {error}");
+                    None
+                });
+                cluster.lab_mut().edited(CONSOLE, edit, saved)?;
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,178 @@
+//! `etcd-lab sh`: the lab's shell, for a script or at a terminal.
+//!
+//! Virtual time advances only while a command runs, and as fast as this machine can simulate it. A
+//! script is read in full before it runs, and its programs have an empty standard input.
+
+mod copy;
+mod editor;
+mod interactive;
+mod keyboard;
+mod prompt;
+mod syntax;
+
+use std::cell::RefCell;
+use std::io::{IsTerminal, Read};
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+
+use clap::{Arg, ArgAction, ArgMatches, Command, ValueHint, value_parser};
+use lab::{InProcess, LabEvent, Micros};
+
+use crate::error::Result;
+use crate::output::{self, Progress, errln};
+use crate::session::{CONSOLE, SECOND_US, Session};
+use crate::{args, scenes};
+use copy::Copies;
+
+/// A script is stopped after this much virtual time.
+const SCRIPT_TIMEOUT_US: Micros = 3_600 * SECOND_US;
+/// Exit status of a script that was stopped, as with `timeout`.
+const STATUS_TIMEOUT: i32 = 124;
+
+const EXAMPLES: &str = "\
+Without FILE or -c, the shell is interactive at a terminal and otherwise reads a script from
+standard input. The exit status is that of the last command.
+
+Examples:
+  etcd-lab sh --members 5 --profile 3.6
+  etcd-lab sh --scene stale-leader
+  etcd-lab sh -c 'etcdctl put name Alice; etcdctl get name'
+  etcd-lab sh --copy-in keys.txt:/tmp/keys.txt load.sh
+  etcd-lab sh -c 'etcdctl snapshot save backup.db' --copy-out backup.db";
+
+pub(crate) fn command() -> Command {
+    let copy = |name, value_name, help| {
+        args::option(name, value_name, help)
+            .action(ArgAction::Append)
+            .value_hint(ValueHint::FilePath)
+    };
+    args::command("sh", "Run the lab's shell, interactively or with a script")
+        .args([
+            Arg::new("file")
+                .value_name("FILE")
+                .value_parser(value_parser!(PathBuf))
+                .help("Script to run; - is standard input"),
+            Arg::new("command")
+                .short('c')
+                .value_name("COMMAND")
+                .conflicts_with("file")
+                .help("Run this command and exit"),
+            args::option("scene", "NAME|FILE.toml", "Start from a built-in scene or a scene file")
+                .allow_hyphen_values(true)
+                .conflicts_with_all(args::SESSION_ARGS),
+        ])
+        .args(args::session_args())
+        .args([
+            copy("copy-in", "FILE[:LAB_PATH]", "Copy a file into the lab first; repeatable"),
+            copy("copy-out", "LAB_PATH[:FILE]", "Copy a file out of the lab at exit; repeatable"),
+        ])
+        .after_help(EXAMPLES)
+}
+
+pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
+    let file = matches.get_one::<PathBuf>("file").map(PathBuf::as_path);
+    let command = args::text(matches, "command");
+    let terminal = file.is_none() && command.is_none() && std::io::stdin().is_terminal();
+    let mut copies =
+        Copies::new(&args::values(matches, "copy-in"), &args::values(matches, "copy-out"))?;
+    let session = match args::text(matches, "scene") {
+        Some(name) => start_scene(name, terminal)?,
+        None => Session::start(args::session_options(matches), terminal)?,
+    };
+    copies.copy_in(&session)?;
+    let session = Rc::new(RefCell::new(session));
+    let status = if terminal {
+        interactive::run(&session, &mut copies)?
+    } else {
+        let script = command.map_or_else(|| read_script(file), |text| Ok(text.to_string()))?;
+        for (line, host) in syntax::interactive_logins(&script) {
+            errln!(
+                "etcd-lab sh: warning: line {line}: in a script, the lines after 'ssh {host}' do \
+                 not run on {host}; use 'ssh {host} COMMAND' or a here-document"
+            );
+        }
+        exec(&mut session.borrow_mut().cluster, &script)?;
+        // `exit` runs the script's EXIT trap and returns the status of its last command.
+        exec(&mut session.borrow_mut().cluster, "exit")?
+    };
+    // If the script failed, its status says more than the missing file does.
+    let copy_failed = !copies.copy_out(&session.borrow());
+    Ok(if copy_failed && status == 0 { crate::STATUS_ERROR } else { status as u8 })
+}
+
+fn start_scene(name: &str, terminal: bool) -> Result<Session> {
+    let scene = scenes::find(name)?;
+    let progress = Progress::spinner("Setting up the scene");
+    // The project's tests check the built-in scenes.
+    if scenes::is_file(name) {
+        scenes::check(&scene).map_err(|problems| {
+            let lines = problems.iter().map(|it| format!("{name}:{}: {}", it.line, it.text));
+            lines.collect::<Vec<_>>().join("\n")
+        })?;
+    }
+    let session = scenes::start(&scene.scene, terminal)?;
+    drop(progress);
+    if terminal {
+        scenes::describe(&scene.scene)?;
+    }
+    Ok(session)
+}
+
+/// Reads a script from a file, or from standard input if there is none or it is `-`.
+fn read_script(file: Option<&Path>) -> Result<String, String> {
+    let (name, bytes) = match file.filter(|path| *path != Path::new("-")) {
+        Some(path) => (path.display().to_string(), std::fs::read(path)),
+        None => {
+            let mut bytes = Vec::new();
+            ("standard input".into(), std::io::stdin().read_to_end(&mut bytes).map(|_| bytes))
+        }
+    };
+    String::from_utf8(bytes.map_err(|error| format!("{name}: {error}"))?).map_err(|_| {
+        format!("{name}: the script is not valid UTF-8; use --copy-in for binary data")
+    })
+}
+
+/// Runs a script, prints its output as it appears, and returns its exit status.
+pub(crate) fn exec(cluster: &mut InProcess, script: &str) -> Result<i32> {
+    let exec = cluster.lab_mut().exec(CONSOLE, script)?;
+    let mut spinner = CommandSpinner::new(cluster.lab().now());
+    let deadline = cluster.lab().now() + SCRIPT_TIMEOUT_US;
+    loop {
+        for event in cluster.take_events() {
+            match event {
+                LabEvent::Output { stderr, bytes, .. } => print_output(stderr, &bytes)?,
+                LabEvent::Done { exec: ended, code, .. } if ended == exec => return Ok(code),
+                _ => {}
+            }
+        }
+        spinner.update(cluster.lab().now());
+        if !cluster.run_window(deadline) {
+            errln!("etcd-lab: the command did not finish within an hour of virtual time");
+            return Ok(STATUS_TIMEOUT);
+        }
+    }
+}
+
+fn print_output(stderr: bool, bytes: &[u8]) -> Result<()> {
+    if stderr { output::stderr(bytes) } else { output::stdout(bytes) }
+}
+
+/// Shows how much virtual time a long command has taken so far.
+struct CommandSpinner {
+    progress: Progress,
+    started_us: Micros,
+    seconds: u64,
+}
+
+impl CommandSpinner {
+    fn new(started_us: Micros) -> CommandSpinner {
+        CommandSpinner { progress: Progress::spinner("Running"), started_us, seconds: 0 }
+    }
+
+    fn update(&mut self, now_us: Micros) {
+        let seconds = (now_us - self.started_us) / SECOND_US;
+        if std::mem::replace(&mut self.seconds, seconds) != seconds {
+            self.progress.set_message(format_args!("Running, {seconds} s of virtual time"));
+        }
+    }
+}

@@ -1,0 +1,48 @@
+//! Helpers for tests that run the program.
+
+use std::path::PathBuf;
+use std::process::{Command, Stdio};
+
+/// The program with these arguments and an empty standard input.
+pub(crate) fn etcd_lab(args: &[&str]) -> Command {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_etcd-lab"));
+    command.args(args).stdin(Stdio::null());
+    command
+}
+
+/// Runs a command and returns its exit status, standard output and standard error.
+pub(crate) fn run(command: &mut Command) -> (i32, String, String) {
+    let output = command.output().expect("the program starts");
+    let text = |bytes| String::from_utf8_lossy(bytes).into_owned();
+    (output.status.code().expect("an exit status"), text(&output.stdout), text(&output.stderr))
+}
+
+/// Runs the program with arguments that are separated by spaces.
+pub(crate) fn run_line(line: &str) -> (i32, String, String) {
+    run(&mut etcd_lab(&line.split_whitespace().collect::<Vec<_>>()))
+}
+
+/// An empty directory that is removed when this value is dropped.
+pub(crate) struct TempDir(pub(crate) PathBuf);
+
+impl TempDir {
+    pub(crate) fn new(name: &str) -> TempDir {
+        let dir = std::env::temp_dir().join(format!("etcd-lab-test-{}-{name}", std::process::id()));
+        std::fs::create_dir_all(&dir).expect("the directory can be created");
+        TempDir(dir)
+    }
+
+    pub(crate) fn write(&self, name: &str, contents: impl AsRef<[u8]>) {
+        std::fs::write(self.0.join(name), contents).expect("the file can be written");
+    }
+
+    pub(crate) fn read(&self, name: &str) -> Vec<u8> {
+        std::fs::read(self.0.join(name)).expect(name)
+    }
+}
+
+impl Drop for TempDir {
+    fn drop(&mut self) {
+        let _ = std::fs::remove_dir_all(&self.0);
+    }
+}

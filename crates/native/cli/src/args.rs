@@ -31,7 +31,9 @@ pub(crate) fn option(name: &'static str, value_name: &'static str, help: &'stati
 
 /// An option with a `u64` value.
 pub(crate) fn number(name: &'static str, help: &'static str) -> Arg {
-    option(name, "N", help).value_parser(value_parser!(u64))
+    option(name, "N", help).allow_negative_numbers(true).value_parser(|text: &str| {
+        text.parse::<u64>().or(Err("expected a whole number, 0 or more"))
+    })
 }
 
 /// An option with a virtual time such as `60s`, parsed to [`Micros`].
@@ -96,6 +98,7 @@ pub(crate) fn session_args() -> [Arg; 5] {
         number("seed", "Random seed; the same seed gives the same run").default_value("1"),
         switch("v2", "Enable the v2 API"),
         option("quota", "BYTES", "Backend quota of each member; 0 is etcd's default")
+            .allow_negative_numbers(true)
             .value_parser(value_parser!(i64).range(0..))
             .default_value("0"),
     ]

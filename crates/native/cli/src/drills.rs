@@ -1,6 +1,8 @@
 //! `etcd-lab drills`: checks the drills, or runs one at a prompt.
 
-use std::io::BufRead;
+use std::cell::RefCell;
+use std::io::IsTerminal;
+use std::rc::Rc;
 
 use clap::{Arg, ArgAction, ArgMatches, Command};
 use frame::PROFILES_COMPARED;
@@ -8,6 +10,7 @@ use lab::{DrillCase, InProcess, begin_drill, check_drill};
 
 use crate::error::Result;
 use crate::output::{Progress, out, outln};
+use crate::sh::{Input, LineEditor};
 use crate::{args, sh};
 
 /// The seeds that `check` uses without `--seed`.
@@ -116,11 +119,15 @@ fn practise(matches: &ArgMatches) -> Result<u8> {
     // Discard the output of the setup commands.
     drop(session.take_events());
     outln!("{}\n\nEnter commands, or type 'hint', 'solution' or 'exit'.", drill.task)?;
-    let mut lines = std::io::stdin().lock().lines();
+    let session = Rc::new(RefCell::new(session));
+    let shared = session.clone();
+    let complete = move |line: &str, at| shared.borrow().complete(line, at);
+    let mut editor =
+        std::io::stdin().is_terminal().then(|| LineEditor::new(complete)).transpose()?;
     loop {
-        out!("client:{}$ ", session.lab().client().cwd())?;
-        let Some(line) = lines.next() else { return Ok(1) };
-        let line = line.map_err(|e| e.to_string())?;
+        let prompt = format!("client:{}$ ", session.borrow().lab().client().cwd());
+        let Some(line) = read_line(editor.as_mut(), &prompt)? else { return Ok(1) };
+        let mut session = session.borrow_mut();
         match line.trim() {
             "" => continue,
             "exit" => return Ok(1),
@@ -134,6 +141,23 @@ fn practise(matches: &ArgMatches) -> Result<u8> {
             return Ok(0);
         }
     }
+}
+
+/// Reads a line, with the line editor if there is one. Returns None at the end of the input.
+fn read_line(editor: Option<&mut LineEditor>, prompt: &str) -> Result<Option<String>> {
+    let Some(editor) = editor else {
+        out!("{prompt}")?;
+        let line = std::io::stdin().lines().next().transpose();
+        return Ok(line.map_err(|error| format!("standard input: {error}"))?);
+    };
+    Ok(match editor.read(prompt, "")? {
+        Input::Line(line) => {
+            editor.add_history(&line);
+            Some(line)
+        }
+        Input::Interrupt => Some(String::new()),
+        Input::EndOfFile => None,
+    })
 }
 
 /// Prints the state of each goal and returns whether all are met.

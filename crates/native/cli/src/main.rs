@@ -118,7 +118,10 @@ fn run(matches: &ArgMatches) -> Result<u8> {
             let mut script = Vec::new();
             let shell: Shell = args::value(matches, "shell");
             clap_complete::generate(shell, &mut command(), "etcd-lab", &mut script);
-            output::stdout(&script).map(|()| 0)
+            // For bash, clap_complete 4.6 encodes the hyphen in the program's name in two different
+            // ways, so that nothing would be completed after a subcommand.
+            let script = String::from_utf8_lossy(&script).replace("etcd__subcmd__lab", "etcd__lab");
+            out!("{script}").map(|()| 0)
         }
         Some(("version", _)) => out!("{}", command().render_version()).map(|()| 0),
         Some(("help", matches)) => {

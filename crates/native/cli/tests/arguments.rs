@@ -71,6 +71,15 @@ fn completion_scripts_list_the_options() {
     }
 }
 
+#[cfg(target_os = "linux")]
+#[test]
+fn bash_completes_the_options_of_a_subcommand() {
+    let script = run_line("completions bash").1
+        + "COMP_WORDS=(etcd-lab drills check --p); COMP_CWORD=3\n\
+           _etcd__lab etcd-lab --p check; echo ${COMPREPLY[*]}";
+    assert_eq!(run(std::process::Command::new("bash").args(["-c", &script])).1, "--profile\n");
+}
+
 #[test]
 fn a_closed_pipe_ends_the_program_quietly() {
     for args in [&["sh", "-c", "seq 1 100000"][..], &["--help"], &["completions", "bash"]] {

@@ -29,7 +29,8 @@ const POLL_INTERVAL: Duration = Duration::from_millis(10);
 /// Runs the shell until the user exits, and returns the status of the last command. `lab profile`
 /// replaces the session.
 pub(super) fn run(session: &Rc<RefCell<Session>>, copies: &mut Copies) -> Result<i32> {
-    let mut editor = LineEditor::new(session.clone())?;
+    let shared = session.clone();
+    let mut editor = LineEditor::new(move |line, at| shared.borrow().cluster.complete(line, at))?;
     let mut shell = Shell::default();
     print_banner(&session.borrow().cluster)?;
     loop {

@@ -21,7 +21,7 @@ const ESCAPE: u8 = 0x1b;
 const DELETE: u8 = 0x7f;
 
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Input {
+pub(crate) enum Input {
     Line(String),
     /// Ctrl-C.
     Interrupt,

@@ -23,6 +23,8 @@ use crate::output::{self, Progress, errln};
 use crate::session::{CONSOLE, SECOND_US, Session};
 use crate::{args, scenes};
 use copy::Copies;
+pub(crate) use keyboard::Input;
+pub(crate) use prompt::LineEditor;
 
 /// A script is stopped after this much virtual time.
 const SCRIPT_TIMEOUT_US: Micros = 3_600 * SECOND_US;

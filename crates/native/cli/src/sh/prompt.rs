@@ -1,10 +1,9 @@
 //! The shell prompt: line editing and history from rustyline, with the lab's Tab completion.
 
-use std::cell::RefCell;
 use std::io::IsTerminal;
 use std::path::PathBuf;
-use std::rc::Rc;
 
+use frame::Completion;
 use rustyline::completion::{Completer, Pair};
 use rustyline::error::ReadlineError;
 use rustyline::history::FileHistory;
@@ -13,17 +12,17 @@ use rustyline::{Behavior, CompletionType, Config, Context, Editor, Helper};
 use super::keyboard::Input;
 use crate::error::Result;
 use crate::output;
-use crate::session::Session;
 
 const HISTORY_LINES_MAX: usize = 1_000;
 
-pub(super) struct LineEditor {
+pub(crate) struct LineEditor {
     editor: Editor<LabCompleter, FileHistory>,
     history_file: Option<PathBuf>,
 }
 
 impl LineEditor {
-    pub(super) fn new(session: Rc<RefCell<Session>>) -> Result<LineEditor> {
+    /// `complete` gets the line and the cursor's byte offset when the user presses Tab.
+    pub(crate) fn new(complete: impl Fn(&str, u32) -> Completion + 'static) -> Result<LineEditor> {
         // In `etcd-lab sh > log` the prompt still belongs on the terminal.
         let behavior =
             if std::io::stdout().is_terminal() { Behavior::Stdio } else { Behavior::PreferTerm };
@@ -35,7 +34,7 @@ impl LineEditor {
         let mut editor = config
             .and_then(|config| Editor::with_config(config.build()))
             .map_err(|error| format!("cannot set up the terminal: {error}"))?;
-        editor.set_helper(Some(LabCompleter(session)));
+        editor.set_helper(Some(LabCompleter(Box::new(complete))));
         let history_file = history_file();
         // The shell is still useful without saved history, so errors with the file are ignored.
         if let Some(file) = &history_file {
@@ -46,7 +45,7 @@ impl LineEditor {
     }
 
     /// Reads a line that starts with `typed`. A pasted block comes back as one text of many lines.
-    pub(super) fn read(&mut self, prompt: &str, typed: &str) -> Result<Input> {
+    pub(crate) fn read(&mut self, prompt: &str, typed: &str) -> Result<Input> {
         output::finish_line()?;
         match self.editor.readline_with_initial(prompt, (typed, "")) {
             Ok(line) => Ok(Input::Line(line)),
@@ -56,7 +55,7 @@ impl LineEditor {
         }
     }
 
-    pub(super) fn add_history(&mut self, line: &str) {
+    pub(crate) fn add_history(&mut self, line: &str) {
         if let (Ok(true), Some(file)) = (self.editor.add_history_entry(line), &self.history_file) {
             let _ = self.editor.append_history(file);
         }
@@ -73,7 +72,9 @@ fn history_file() -> Option<PathBuf> {
     Some(state.join("etcd-lab/history"))
 }
 
-struct LabCompleter(Rc<RefCell<Session>>);
+type Complete = dyn Fn(&str, u32) -> Completion;
+
+struct LabCompleter(Box<Complete>);
 
 impl Completer for LabCompleter {
     type Candidate = Pair;
@@ -84,7 +85,7 @@ impl Completer for LabCompleter {
         cursor: usize,
         _: &Context<'_>,
     ) -> rustyline::Result<(usize, Vec<Pair>)> {
-        let completion = self.0.borrow().cluster.complete(line, cursor as u32);
+        let completion = (self.0)(line, cursor as u32);
         let candidates = completion.candidates.into_iter();
         let pairs = candidates.map(|it| Pair { display: it.shown, replacement: it.text });
         Ok((completion.start as usize, pairs.collect()))

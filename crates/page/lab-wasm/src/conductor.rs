@@ -422,7 +422,7 @@ impl Conductor {
                     self.answers.ended(actor);
                 }
                 LabEvent::Time(action) => self.time_action(None, &action),
-                LabEvent::Output { exec, stderr, text, .. } => {
+                LabEvent::Output { exec, stderr, text } => {
                     if let Some(call) = self.answers.call_of(exec) {
                         self.post(&FromLab::Output { call, stderr, text });
                     }

@@ -42,8 +42,6 @@ pub enum LabEvent {
         exec: u64,
         stderr: bool,
         text: String,
-        /// The output as the program wrote it. `text` has U+FFFD in place of invalid UTF-8.
-        bytes: bytes::Bytes,
     },
     Done {
         exec: u64,
@@ -409,7 +407,7 @@ impl Lab {
                 if let Some(output) = self.outputs.get_mut(&exec) {
                     output.extend_from_slice(&text);
                 }
-                LabEvent::Output { exec, stderr, text: to_text(&text), bytes: text }
+                LabEvent::Output { exec, stderr, text: to_text(&text) }
             }
             HostOutput::Done { exec, code } => {
                 let exec = self.seats.end(exec);

@@ -39,6 +39,11 @@ fn every_drill_holds_in_3_6() {
     check_all("3.6", 50);
 }
 
+#[test]
+fn every_drill_holds_in_3_7() {
+    check_all("3.7", 50);
+}
+
 /// One of each kind of bad drill, made of a good one.
 #[test]
 fn broken_drills_are_detected() {

@@ -33,7 +33,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[
             (
                 "`status.txt` is a table of endpoints",
-                "file(/root/status.txt) matches /\\| +ENDPOINT +\\|/",
+                "file(/root/status.txt) matches /[|│] +ENDPOINT +[|│]/",
             ),
             (
                 "all three are in it",

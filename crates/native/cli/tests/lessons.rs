@@ -17,13 +17,56 @@ fn lessons() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(3).expect("the root").join("lessons")
 }
 
+/// One in this many Kubernetes lessons is proved in every run.
+const KUBERNETES_SHARE: usize = 4;
+/// A lesson counts as changed if it differs from this revision.
+const CHANGED_SINCE: &str = "HEAD~20";
+
+/// The lessons that are left to `cargo xtask soak lessons`.
+///
+/// A Kubernetes lesson builds a cluster for each of its solutions and takes as long as all others
+/// together. It is proved here if it belongs to the fixed share, or if it or a scene has changed.
+fn left_to_soak() -> Vec<String> {
+    let mut git = Command::new("git");
+    git.args(["diff", "--name-only", "--relative", CHANGED_SINCE, "--", "."])
+        .current_dir(lessons());
+    let Some(diff) = git.output().ok().filter(|diff| diff.status.success()) else {
+        return Vec::new();
+    };
+    let changed = String::from_utf8_lossy(&diff.stdout);
+    let has_changed = |dir: &str| changed.lines().any(|path| path.starts_with(&format!("{dir}/")));
+    let read = |path: String| std::fs::read_to_string(lessons().join(path)).ok();
+    let has_kubernetes = |id: &String| {
+        let manifest = read(format!("{id}/lesson.toml"))?;
+        let scene = manifest.lines().find_map(|line| line.strip_prefix("scene = "))?;
+        Some(
+            read(format!("scenes/{}.toml", scene.split('"').nth(1)?))?
+                .contains("kubernetes = true"),
+        )
+    };
+    let entries = std::fs::read_dir(lessons()).expect("the lessons");
+    let mut ids: Vec<String> =
+        entries.filter_map(|entry| entry.ok()?.file_name().into_string().ok()).collect();
+    ids.retain(|id| has_kubernetes(id) == Some(true));
+    ids.sort();
+    let others = ids.chunks(KUBERNETES_SHARE).flat_map(|chunk| &chunk[1..]);
+    others.filter(|id| !has_changed(id) && !has_changed("scenes")).cloned().collect()
+}
+
 #[test]
-fn every_lesson_holds() {
-    let (code, text) = check(&lessons(), &[]);
-    println!("{text}");
+fn the_lessons_and_scenes_hold() {
+    let skipped = left_to_soak();
+    let (code, text) = check(&lessons(), &["--skip", &skipped.join(",")]);
     assert_eq!(code, 0, "{text}");
-    let count = text.lines().filter(|line| line.contains(" right and ")).count();
-    assert!(count >= 1, "no lesson was run:\n{text}");
+    let count = |end: &str| text.lines().filter(|line| line.contains(end)).count();
+    assert_eq!(count(" skipped"), skipped.len(), "{text}");
+    assert!(count(" right and ") >= 20, "too few lessons were run:\n{text}");
+    if !skipped.is_empty() {
+        test_support::skip(format_args!(
+            "`cargo xtask soak lessons` proves {}",
+            skipped.join(", ")
+        ));
+    }
 }
 
 /// The files of a one-step lesson, which a test can modify.

@@ -47,6 +47,6 @@ pub use load::{
 pub use member::{Input, Member, MemberStatus, Output, PlantedBug};
 pub use pace::Pace;
 pub use script::{Script, ScriptLine, parse_time_us};
-pub use session::{EPOCH_US, Lab, LabEvent, Recorded, What};
+pub use session::{EPOCH_US, Lab, LabEvent, RawOutput, Recorded, What};
 #[cfg(feature = "host")]
 pub use sim::{SimOptions, SimReport, simulate, simulate_scene};

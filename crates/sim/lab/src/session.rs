@@ -89,6 +89,13 @@ pub enum What {
     Edited { host: String, edit: u64, text: Option<String> },
 }
 
+/// Console output exactly as a program wrote it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct RawOutput {
+    pub stderr: bool,
+    pub bytes: bytes::Bytes,
+}
+
 pub struct Lab {
     options: SessionOptions,
     pub(crate) world: World,
@@ -105,6 +112,8 @@ pub struct Lab {
     ended_us: Micros,
     record: Vec<Recorded>,
     events: Vec<LabEvent>,
+    /// Console output that has not been taken yet; `None` until [`Lab::keep_raw_output`].
+    raw_output: Option<Vec<RawOutput>>,
     first_leader_us: Option<Micros>,
     /// The current step of a drill or lesson.
     pub(crate) step: Option<crate::step::StepState>,
@@ -165,6 +174,7 @@ impl Lab {
             ended_us: 0,
             record: Vec::new(),
             events: Vec::new(),
+            raw_output: None,
             first_leader_us: None,
             step: None,
             options,
@@ -407,6 +417,9 @@ impl Lab {
                 if let Some(output) = self.outputs.get_mut(&exec) {
                     output.extend_from_slice(&text);
                 }
+                if let Some(raw) = &mut self.raw_output {
+                    raw.push(RawOutput { stderr, bytes: text.clone() });
+                }
                 LabEvent::Output { exec, stderr, text: to_text(&text) }
             }
             HostOutput::Done { exec, code } => {
@@ -473,6 +486,17 @@ impl Lab {
     /// Takes the events since the last call, in order.
     pub fn take_events(&mut self) -> Vec<LabEvent> {
         std::mem::take(&mut self.events)
+    }
+
+    /// From now on, also keeps console output as bytes for [`Lab::take_raw_output`].
+    /// [`LabEvent::Output`] replaces invalid UTF-8, so it cannot carry binary data.
+    pub fn keep_raw_output(&mut self) {
+        self.raw_output.get_or_insert_default();
+    }
+
+    /// Takes the console output since the last call, in order.
+    pub fn take_raw_output(&mut self) -> Vec<RawOutput> {
+        self.raw_output.as_mut().map(std::mem::take).unwrap_or_default()
     }
 
     /// The host `client`.

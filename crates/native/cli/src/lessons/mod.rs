@@ -24,6 +24,11 @@ pub(crate) fn command() -> Command {
         .arg(dir.default_value("lessons").help("Directory that contains index.toml"))
         .arg(args::option("lesson", "ID", "Check only this lesson"))
         .arg(args::option("step", "ID", "Check only this step; use it with --lesson"))
+        .arg(args::option(
+            "skip",
+            "IDS",
+            "Validate these lessons without running them, as in k1,k2",
+        ))
         .after_help(EXAMPLES);
     args::command("lessons", "Check lesson files")
         .subcommand_required(true)
@@ -42,6 +47,7 @@ fn check(matches: &ArgMatches) -> Result<u8> {
     let dir: String = args::value(matches, "dir");
     let dir = dir.trim_end_matches('/');
     let only = args::text(matches, "lesson");
+    let skipped = args::text(matches, "skip").unwrap_or_default();
     let course = lesson::compile(&read(Path::new(dir))?);
     let is_wanted = |file: &str| {
         only.is_none_or(|id| file.split_once('/').is_none_or(|(lesson, _)| lesson == id))
@@ -57,6 +63,11 @@ fn check(matches: &ArgMatches) -> Result<u8> {
     for compiled in &course.lessons {
         let id = compiled.lessons.first().map_or("", |lesson| lesson.id.as_str());
         if only.is_some_and(|only| only != id) {
+            continue;
+        }
+        if skipped.split(',').any(|skipped| skipped == id) {
+            progress.advance();
+            outln!("{id:<4} skipped")?;
             continue;
         }
         count += 1;

@@ -122,6 +122,7 @@ impl Shell {
     /// Passes input to the lab's console.
     fn send(&mut self, cluster: &mut InProcess, input: Input) -> Result<()> {
         let lab = cluster.lab_mut();
+        lab.keep_raw_output();
         let idle = self.running.is_empty();
         // After `ssh` or `su`, `exit` only returns to the previous shell.
         let in_first_shell = lab.prompt(CONSOLE).1.console == 0;
@@ -203,7 +204,7 @@ impl Shell {
 
     fn handle(&mut self, cluster: &mut InProcess, event: LabEvent) -> Result<()> {
         match event {
-            LabEvent::Output { stderr, bytes, .. } => print_output(stderr, &bytes)?,
+            LabEvent::Output { .. } => print_output(cluster)?,
             LabEvent::Done { exec, code, .. } => {
                 self.running.remove(&exec);
                 self.incomplete &= !self.running.is_empty();

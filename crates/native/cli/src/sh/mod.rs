@@ -136,13 +136,14 @@ fn read_script(file: Option<&Path>) -> Result<String, String> {
 
 /// Runs a script, prints its output as it appears, and returns its exit status.
 pub(crate) fn exec(cluster: &mut InProcess, script: &str) -> Result<i32> {
+    cluster.lab_mut().keep_raw_output();
     let exec = cluster.lab_mut().exec(CONSOLE, script)?;
     let mut spinner = CommandSpinner::new(cluster.lab().now());
     let deadline = cluster.lab().now() + SCRIPT_TIMEOUT_US;
     loop {
         for event in cluster.take_events() {
             match event {
-                LabEvent::Output { stderr, bytes, .. } => print_output(stderr, &bytes)?,
+                LabEvent::Output { .. } => print_output(cluster)?,
                 LabEvent::Done { exec: ended, code, .. } if ended == exec => return Ok(code),
                 _ => {}
             }
@@ -155,8 +156,12 @@ pub(crate) fn exec(cluster: &mut InProcess, script: &str) -> Result<i32> {
     }
 }
 
-fn print_output(stderr: bool, bytes: &[u8]) -> Result<()> {
-    if stderr { output::stderr(bytes) } else { output::stdout(bytes) }
+/// Passes the console's output through, byte for byte.
+fn print_output(cluster: &mut InProcess) -> Result<()> {
+    cluster.lab_mut().take_raw_output().iter().try_for_each(|raw| match raw.stderr {
+        true => output::stderr(&raw.bytes),
+        false => output::stdout(&raw.bytes),
+    })
 }
 
 /// Shows how much virtual time a long command has taken so far.

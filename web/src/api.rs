@@ -13,10 +13,10 @@ use std::rc::Rc;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::closure::{Closure, WasmClosure};
 
-/// Grows when something that a caller could rely on changes.
+/// Incremented when the API changes in a way that callers could notice.
 const VERSION: u32 = 1;
 
-/// Puts the API on the window.
+/// Installs the API as `window.etcdlab`.
 pub(crate) fn install(lab: &Rc<Lab>) {
     let api = Object::new();
     set(&api, "version", VERSION);
@@ -105,7 +105,7 @@ fn exec(lab: &Rc<Lab>, line: &JsValue, options: &JsValue) -> Promise {
         return refused("exec needs a line as its first argument");
     };
     let host = word(options, "host").unwrap_or_else(|| HOST.into());
-    // The first console of a machine has its name alone.
+    // A machine's first console is named after the machine, without a number.
     let console = options_number(options, "console").filter(|console| *console > 0);
     let host = console.map_or(host.clone(), |console| format!("{host}:{console}"));
     lab.exec(&host, line).promise
@@ -116,7 +116,7 @@ fn options_number(options: &JsValue, name: &str) -> Option<u32> {
     (value.fract() == 0.0 && value >= 0.0).then_some(value as u32)
 }
 
-/// `{code, output}`, what `exec` resolves with.
+/// The result of `exec`: `{code, output}`.
 pub(crate) fn finished(code: i32, output: &str) -> JsValue {
     let object = Object::new();
     set(&object, "code", code);
@@ -124,7 +124,7 @@ pub(crate) fn finished(code: i32, output: &str) -> JsValue {
     object.into()
 }
 
-/// What `workers` resolves with.
+/// The result of `workers`.
 pub(crate) fn workers(reports: &[WorkerReport]) -> JsValue {
     let list = Array::new();
     for report in reports {
@@ -140,7 +140,7 @@ pub(crate) fn workers(reports: &[WorkerReport]) -> JsValue {
     list.into()
 }
 
-/// What `measure` resolves with.
+/// The result of `measure`.
 pub(crate) fn measured(result: &Measurement) -> JsValue {
     let object = Object::new();
     set(&object, "done", result.done as f64);
@@ -155,7 +155,7 @@ pub(crate) fn measured(result: &Measurement) -> JsValue {
     object.into()
 }
 
-/// What was done in a second of wall time.
+/// Completed operations per second of wall time.
 pub(crate) fn per_second(result: &Measurement) -> u64 {
     result.done.saturating_mul(1_000_000).checked_div(result.wall_us).unwrap_or(0)
 }
@@ -187,7 +187,7 @@ fn state(state: &State) -> JsValue {
     object.into()
 }
 
-/// A number where JavaScript can hold it exactly, else its digits.
+/// The seed as a number if JavaScript can represent it exactly, otherwise as a decimal string.
 fn seed(seed: u64) -> JsValue {
     const SAFE: u64 = (1 << 53) - 1;
     if seed <= SAFE { (seed as f64).into() } else { seed.to_string().into() }
@@ -216,7 +216,7 @@ fn texts(list: &[String]) -> Array {
     list.iter().map(JsValue::from).collect()
 }
 
-/// Reads an action; the error says what is wrong with it.
+/// Parses an action. The error describes why it is invalid.
 fn read_action(value: &JsValue) -> Result<Action, String> {
     let kind = word(value, "kind").ok_or("an action needs a kind, such as {kind: \"heal\"}")?;
     if let Some(kind) = Kind::ALL.into_iter().find(|k| k.as_str() == kind) {

@@ -1,8 +1,8 @@
-//! The cheat sheet: commands of v2, v3 and etcdutl side by side, by task. The sheet is a text of its
-//! own (`web/cheats.tsv`), fetched when it is first opened.
+//! The cheat sheet: v2, v3 and etcdutl commands side by side, by task. Its data is a separate file
+//! (`web/cheats.tsv`), fetched when the sheet is first opened.
 //!
-//! Of each line: topic, task, and one cell each for v2, v3 and etcdutl, with tabs between. A cell
-//! that begins with `-` says why there is no such command. Lines that begin with `#` are comments.
+//! Each line has five tab-separated cells: topic, task, v2, v3 and etcdutl. A cell that begins with
+//! `-` explains why there is no such command. Lines that begin with `#` are comments.
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) enum Cheats {
@@ -19,21 +19,21 @@ pub(crate) struct Row {
     pub(crate) task: String,
     /// For v2, v3 and etcdutl.
     pub(crate) cells: [Cell; 3],
-    /// All of it in small letters, to search in.
+    /// The whole row in lower case, for searching.
     words: String,
 }
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Cell {
     Command(String),
-    /// There is none, for this reason.
+    /// The tool has no such command, for the given reason.
     None(String),
 }
 
 pub(crate) const TOOLS: [&str; 3] = ["etcdctl v2", "etcdctl v3", "etcdutl"];
 
 impl Row {
-    /// Every word of the search is somewhere in the row.
+    /// Whether the row contains every word of the search.
     pub(crate) fn matches(&self, search: &str) -> bool {
         search.to_ascii_lowercase().split_whitespace().all(|word| self.words.contains(word))
     }
@@ -62,7 +62,8 @@ fn cell(text: &str) -> Cell {
     }
 }
 
-/// What goes into the console's line: API version 2 is not the default of every version.
+/// The text to insert at the prompt. v2 commands get `ETCDCTL_API=2`, since not every release
+/// defaults to v2.
 pub(crate) fn line(tool: usize, command: &str) -> String {
     let is_v2 = tool == 0 && command.starts_with("etcdctl");
     if is_v2 { format!("ETCDCTL_API=2 {command}") } else { command.into() }
@@ -83,7 +84,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_sheet_has_five_cells_in_each_line_and_reasons_where_a_command_is_missing() {
+    fn every_line_has_five_cells_and_missing_commands_have_a_reason() {
         let text = include_str!("../cheats.tsv");
         let lines = text.lines().filter(|line| !line.starts_with('#') && !line.is_empty());
         let rows = parse(text);

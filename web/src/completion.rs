@@ -1,7 +1,8 @@
-//! Tab: asking for candidates, their longest common beginning, and the list to choose from. Pure.
+//! Tab completion, as a pure state machine.
 //!
-//! The first Tab asks; one candidate is put in, of several what they have in common. The next Tab
-//! lists them. Choosing shows the candidate in the line at once; going on by typing keeps it.
+//! The first Tab requests candidates. A single candidate is inserted; with several, their longest
+//! common prefix is. The next Tab lists them. Selecting a candidate shows it in the line at once,
+//! and typing on accepts it.
 
 use frame::{Candidate, Completion};
 
@@ -12,11 +13,11 @@ pub(crate) type Line = (String, usize);
 pub(crate) enum Tab {
     #[default]
     Idle,
-    /// The question of that call is under way for this line.
+    /// A completion request for this line is in flight.
     Asked {
         call: u64,
         line: Line,
-        /// Tab was pressed again meanwhile: several candidates are listed at once.
+        /// Tab was pressed again meanwhile, so list the candidates as soon as they arrive.
         again: bool,
     },
     /// Several candidates for this line; the next Tab lists them.
@@ -35,11 +36,11 @@ pub(crate) struct Listed {
     pub(crate) chosen: Option<usize>,
 }
 
-/// What a Tab comes to.
+/// The result of pressing Tab.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Pressed {
     Ask,
-    /// The list is shown, or another candidate of it is chosen: the line becomes this, if anything.
+    /// The list was opened or its selection moved. Holds the new line, if it changed.
     Shown(Option<Line>),
 }
 
@@ -55,7 +56,7 @@ impl Tab {
                 *self = Tab::Listed(listed);
                 Pressed::Shown(Some(line))
             }
-            // One question at a time is enough.
+            // Keep at most one request in flight.
             Tab::Asked { call, line: of, .. } if of == line => {
                 *self = Tab::Asked { call, line, again: true };
                 Pressed::Shown(None)
@@ -64,7 +65,8 @@ impl Tab {
         }
     }
 
-    /// Takes the answer in. The new line, if it changes `line`, which is what stands there now.
+    /// Handles a completion response. `line` is the current line; returns the new one if it
+    /// changes.
     pub(crate) fn answer(
         &mut self,
         call: u64,
@@ -73,7 +75,7 @@ impl Tab {
     ) -> Option<Line> {
         let again = match self {
             Tab::Asked { call: asked, line: of, again } if *asked == call && *of == line => *again,
-            // Too late: the line has changed since, or nobody asked.
+            // Stale response: the line has changed, or no such request is pending.
             _ => return None,
         };
         *self = Tab::Idle;
@@ -85,7 +87,7 @@ impl Tab {
         let put = match completion.candidates.as_slice() {
             [] => return None,
             [only] if !completion.more => return Some(with(&line, start, &only.text)),
-            // Of a part of them nothing can be said in common.
+            // The list is truncated, so the common prefix is unknown.
             _ if completion.more => "",
             all => common(all),
         };
@@ -100,7 +102,7 @@ impl Tab {
         next
     }
 
-    /// An arrow in the list: the line with the next candidate. None: there is no list.
+    /// Moves the selection and returns the resulting line, or `None` if no list is open.
     pub(crate) fn go(&mut self, way: isize) -> Option<Line> {
         match self {
             Tab::Listed(listed) => Some(listed.go(way)),
@@ -108,7 +110,7 @@ impl Tab {
         }
     }
 
-    /// A click on a candidate: the line with it; the list closes.
+    /// Closes the list and returns the line with the clicked candidate.
     pub(crate) fn pick(&mut self, index: usize) -> Option<Line> {
         match std::mem::take(self) {
             Tab::Listed(listed) => listed.with(index),
@@ -116,7 +118,7 @@ impl Tab {
         }
     }
 
-    /// Esc: the list closes, and the line is what it was. None: there was no list.
+    /// Closes the list (Esc) and returns the original line, or `None` if no list was open.
     pub(crate) fn leave(&mut self) -> Option<Line> {
         match std::mem::take(self) {
             Tab::Listed(listed) => Some(listed.line),
@@ -150,12 +152,12 @@ impl Listed {
     }
 }
 
-/// The line with a text in place of what stands from `start` to the cursor.
+/// Replaces the text from `start` to the cursor with `put`.
 fn with((text, cursor): &Line, start: usize, put: &str) -> Line {
     (format!("{}{put}{}", &text[..start], &text[*cursor..]), start + put.len())
 }
 
-/// The longest common beginning, not cut within a character or after a lone `\`.
+/// The longest common prefix. It never ends inside a character or after a lone `\`.
 fn common(all: &[Candidate]) -> &str {
     let Some((first, rest)) = all.split_first() else { return "" };
     let mut length = first.text.len();
@@ -186,7 +188,7 @@ mod tests {
         (text.into(), text.len())
     }
 
-    /// The line after one Tab that these candidates answer, and what the Tab came to.
+    /// The line and the state after one Tab that is answered with these candidates.
     fn answered(text: &str, start: u32, texts: &[&str]) -> (String, Tab) {
         let mut tab = Tab::Idle;
         assert_eq!(tab.press(line(text), false), Pressed::Ask);
@@ -196,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn one_candidate_is_put_in_and_of_several_what_they_share() {
+    fn tab_inserts_the_only_candidate_or_the_common_prefix() {
         for (text, start, texts, expected) in [
             ("etcdctl pu", 8, vec!["put "], "etcdctl put "),
             ("etcdctl ", 8, vec![], "etcdctl "),
@@ -213,14 +215,14 @@ mod tests {
     }
 
     #[test]
-    fn what_stands_behind_the_cursor_stays() {
+    fn text_after_the_cursor_is_kept() {
         let mut tab = Tab::Asked { call: 1, line: ("lab ki m1".into(), 6), again: false };
         let next = tab.answer(1, &completion(4, &["kill "]), ("lab ki m1".into(), 6));
         assert_eq!(next, Some(("lab kill  m1".into(), 9)));
     }
 
     #[test]
-    fn of_a_part_of_the_candidates_nothing_is_in_common() {
+    fn a_truncated_list_inserts_no_common_prefix() {
         let mut tab = Tab::Asked { call: 1, line: line("get k"), again: false };
         let some = Completion { more: true, ..completion(4, &["k100 ", "k101 "]) };
         assert_eq!(tab.answer(1, &some, line("get k")), None);
@@ -265,7 +267,7 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_that_comes_too_late_changes_nothing() {
+    fn a_stale_response_is_ignored() {
         for (call, now) in [(1, line("lab s")), (2, line("lab st"))] {
             let mut tab = Tab::Asked { call: 2, line: line("lab s"), again: false };
             assert_eq!(tab.answer(call, &completion(4, &["start "]), now), None);

@@ -1,4 +1,4 @@
-//! One conductor's worker: postcard bytes in transferred buffers, both ways.
+//! The connection to a conductor worker: postcard messages in transferred buffers.
 
 use crate::language::fill;
 use frame::{FromLab, ToLab};
@@ -14,7 +14,7 @@ pub(crate) struct Conductor {
 }
 
 impl Conductor {
-    /// Takes over a worker. `hear` gets each message, or in words why there is none.
+    /// Takes ownership of a worker. `hear` receives each message or an error text.
     pub(crate) fn new(
         worker: Worker,
         hear: impl Fn(Result<FromLab, String>) + Clone + 'static,
@@ -28,7 +28,8 @@ impl Conductor {
                 };
                 match data.dyn_into::<ArrayBuffer>() {
                     Ok(buffer) => on_message(frame::decode(&Uint8Array::new(&buffer).to_vec())),
-                    // A trap of the conductor itself comes as words: its instance can encode nothing.
+                    // A conductor trap arrives as plain text, since the trapped instance cannot
+                    // encode.
                     Err(other) => {
                         let text = Reflect::get(&other, &"text".into()).ok();
                         if let Some(text) = text.and_then(|t| t.as_string()) {
@@ -78,7 +79,7 @@ pub(crate) fn booted() -> Result<Worker, String> {
     worker.ok_or_else(|| "boot.js has not started a worker".into())
 }
 
-/// One more conductor, for a measurement. It gets the compiled module from `boot.js`.
+/// Starts an extra conductor for a benchmark. It gets the compiled module from `boot.js`.
 pub(crate) fn spawn(name: &str) -> Result<Worker, String> {
     let spawn = boot()
         .and_then(|boot| Reflect::get(&boot, &"spawnConductor".into()).ok())
@@ -91,17 +92,17 @@ pub(crate) fn spawn(name: &str) -> Result<Worker, String> {
         .ok_or_else(|| "a worker could not be started".into())
 }
 
-/// What went wrong in `boot.js` before this module listened, if anything.
+/// Any failure that `boot.js` recorded before this module started listening.
 pub(crate) fn early_failure() -> Option<String> {
     Reflect::get(&boot()?, &"failure".into()).ok()?.as_string()
 }
 
-/// What `boot.js` has fetched of the page's words; none for English.
+/// The translations that `boot.js` has fetched; none for English.
 pub(crate) fn first_words() -> Option<JsValue> {
     Reflect::get(&boot()?, &"words".into()).ok()
 }
 
-/// From now on `boot.js` reports failures of its own through this function.
+/// Registers the function through which `boot.js` reports its later failures.
 pub(crate) fn on_failure(tell: &Function) {
     if let Some(boot) = boot() {
         let _ = Reflect::set(&boot, &"onfailure".into(), tell);

@@ -1,4 +1,4 @@
-//! Consoles of several machines: one is shown and typed at, the others keep what happens there.
+//! The consoles of several machines. One is shown and takes input; the others keep their output.
 
 use crate::console::Console;
 use crate::state::{HOST, State};
@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Desks {
-    /// Where what is typed goes: a machine, or `controller-0:1` for its second console.
+    /// The active console: a machine name, or `controller-0:1` for its second console.
     pub(crate) host: Rc<str>,
     others: BTreeMap<Rc<str>, Rc<Console>>,
 }
@@ -19,7 +19,7 @@ impl Default for Desks {
     }
 }
 
-/// The directory as a shell prints it for somebody at home there.
+/// The working directory as a shell prompt shows it, with `~` for the home directory.
 fn shown_cwd(view: Option<&HostView>) -> String {
     let cwd = view.map(|host| host.cwd.as_str()).filter(|cwd| !cwd.is_empty()).unwrap_or("~");
     let user = view.map(|host| host.user.as_str()).filter(|user| !user.is_empty());
@@ -34,7 +34,7 @@ fn shown_cwd(view: Option<&HostView>) -> String {
 }
 
 impl State {
-    /// Goes to another console.
+    /// Switches to another console.
     pub(crate) fn sit_at(&mut self, host: &str) {
         if *self.desks.host == *host {
             return;
@@ -45,7 +45,7 @@ impl State {
         self.desks.others.insert(left, last);
     }
 
-    /// Who sits at a machine that there is not sits at the first one.
+    /// Falls back to the first machine if the active console's machine does not exist.
     pub(crate) fn find_desk(&mut self) {
         let own = self.desks.host.split(':').next().unwrap_or_default();
         if let Some(first) = self.frame.hosts.first()
@@ -55,7 +55,7 @@ impl State {
         }
     }
 
-    /// The console in which a call shows; the present one if none knows it.
+    /// The console that holds a call's block, or the active one if none does.
     pub(crate) fn console_of(&mut self, call: u64) -> &mut Console {
         let has = |console: &Rc<Console>| console.block(call).is_some();
         let found = match has(&self.console) {
@@ -65,8 +65,8 @@ impl State {
         Rc::make_mut(found.unwrap_or(&mut self.console))
     }
 
-    /// What is said of a machine that there is not is meant for the first one: scripts begin before anybody knows the
-    /// names.
+    /// The console of `host`. An unknown machine means the first one, since scripts start before
+    /// the machine names are known.
     pub(crate) fn console_at(&mut self, host: &str) -> &mut Console {
         let machine = host.split(':').next().unwrap_or_default();
         let hosts = &self.frame.hosts;
@@ -79,7 +79,7 @@ impl State {
         }
     }
 
-    /// All that can be chosen: each machine's own, and those that were opened beside them.
+    /// The names of all consoles: each machine's first, followed by its extra ones.
     pub(crate) fn desk_names(&self) -> Vec<Rc<str>> {
         let mut all: Vec<Rc<str>> = Vec::new();
         for view in &self.frame.hosts {
@@ -95,8 +95,8 @@ impl State {
         all
     }
 
-    /// The prompt of the line that is being typed: `> ` where it continues one, and none while a program
-    /// reads what is typed.
+    /// The prompt of the input line: `> ` for a continuation, and empty while a program reads
+    /// input.
     pub(crate) fn line_prompt(&self, host: &str) -> String {
         match self.frame.hosts.iter().find(|view| view.name == host) {
             _ if self.console.is_continuing() => "> ".into(),
@@ -164,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn a_person_sits_at_a_machine_that_there_is() {
+    fn the_active_console_falls_back_to_an_existing_machine() {
         let mut state = State::new(crate::params::parse(""));
         let hosts = vec![HostView { name: "controller-0".into(), ..HostView::default() }];
         let frame = Frame { hosts, ..Frame::default() };
@@ -174,7 +174,7 @@ mod tests {
     }
 
     #[test]
-    fn a_prompt_says_where_one_is_and_who() {
+    fn the_prompt_shows_user_machine_and_directory() {
         let state = state();
         assert_eq!(state.prompt("client"), "ann@controller-0:~/x$ ");
         assert_eq!(state.prompt("controller-0"), "controller-0:/etc$ ");

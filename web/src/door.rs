@@ -1,7 +1,7 @@
-//! The front door: how people come to another cluster than the one that the page opens with.
+//! Starts a different cluster or a scene, from the URL or the start dialog.
 //!
-//! A scene is a cluster to which something has happened. Its script runs before anybody looks on, and stands in
-//! the console's first block: what has happened is no secret.
+//! A scene is a cluster prepared by a script. The script runs before the cluster is shown and
+//! appears as the console's first block, so the user can see how it was set up.
 
 use crate::lab::Lab;
 use crate::language::fill;
@@ -13,7 +13,8 @@ use frame::{Opening, Scene, Spot};
 use std::rc::Rc;
 
 impl Lab {
-    /// Reads the scene that the address names, and starts its session. Without it the usual one starts.
+    /// Loads the scene named in the URL and starts its session, or the default session if that
+    /// fails.
     pub(crate) fn begin_named(self: &Rc<Self>, name: String, worker: web_sys::Worker) {
         let lab = Rc::clone(self);
         self.read_index(move |index| {
@@ -35,7 +36,7 @@ impl Lab {
         });
     }
 
-    /// What is entered as the session starts; its block is there at once.
+    /// The script to run at session start. Its console block is added immediately.
     pub(crate) fn opening(self: &Rc<Self>) -> Option<Opening> {
         let scene = self.state().params.scene.clone()?;
         let script = scene.opening()?;
@@ -44,7 +45,7 @@ impl Lab {
         Some(Opening { call, script })
     }
 
-    /// The session is ready: what its scene is about comes to the front.
+    /// Once the session is ready, shows the tab and member that the scene is about.
     pub(crate) fn show_scene(self: &Rc<Self>) {
         let Some(scene) = self.state().params.scene.clone() else { return };
         self.bring_forward(&scene.picture);
@@ -55,11 +56,11 @@ impl Lab {
         }
     }
 
-    /// Nothing would be lost with this session, or its user agrees.
+    /// Whether the session may end: it is unused, or the user confirms.
     pub(crate) fn may_end(&self, question: &str) -> bool {
         let is_used = {
             let state = self.state();
-            // The scene's own block is there again.
+            // The scene's own block does not count as use.
             let opening = state.params.scene.as_ref().is_some_and(|scene| !scene.script.is_empty());
             state.console.blocks.len() > usize::from(opening)
         };
@@ -67,13 +68,13 @@ impl Lab {
         !is_used || web_sys::window().is_some_and(agrees)
     }
 
-    /// A scene in place of this cluster.
+    /// Replaces this cluster with a scene.
     pub(crate) fn begin_scene(self: &Rc<Self>, scene: &Scene) {
         let params = (*self.state().params).clone();
         self.begin_other(of_scene(params, scene.clone()));
     }
 
-    /// A cluster with what a query says of members, release and seed, in place of this one.
+    /// Replaces this cluster with one whose members, release and seed come from a query string.
     pub(crate) fn begin_cluster(self: &Rc<Self>, query: &str) {
         let asked = params::parse(query);
         for text in asked.complaints {
@@ -83,7 +84,7 @@ impl Lab {
         self.begin_other(Params { options: asked.options, scene: None, ..params });
     }
 
-    /// The same cluster from its start. Who wants that wants to be rid of what has happened since.
+    /// Restarts the same cluster. It does not ask first, since discarding the state is the point.
     pub(crate) fn begin_anew(self: &Rc<Self>) {
         let params = (*self.state().params).clone();
         self.begin(params);
@@ -97,7 +98,7 @@ impl Lab {
 
     fn begin(self: &Rc<Self>, params: Params) {
         self.dispatch(Event::Open(Dialog::None));
-        // What was put aside for a drill or a lesson comes back, and ends too.
+        // Also end any sessions that were suspended for a drill or a lesson.
         if self.state().drill.has_session {
             self.drill_leave();
         }

@@ -1,19 +1,19 @@
-//! The frame as tables and lists read it: another one only once something has come of what goes on.
+//! The frame for tables and lists, which is replaced only when their content changes.
 //!
-//! Sixty times in a second the time passes and messages move. Logs, events and members' values stand still
-//! meanwhile, and what stands still need not be drawn again.
+//! Time and in-flight messages change sixty times a second, while logs, events and member values
+//! usually do not. Keeping the same `Rc` saves re-rendering them.
 
 use frame::{Frame, MemberView};
 use std::rc::Rc;
 
-/// Takes a frame over if it tells something new.
+/// Replaces `facts` with `frame` if they differ in more than timing.
 pub(crate) fn learn(facts: &mut Rc<Frame>, frame: &Rc<Frame>) {
     if !is_the_same(facts, frame) {
         *facts = Rc::clone(frame);
     }
 }
 
-/// All but the time, what it drives, and messages under way.
+/// Compares all fields except the time, counters that follow it, and in-flight messages.
 fn is_the_same(one: &Frame, other: &Frame) -> bool {
     let Frame {
         time_us: _,
@@ -44,7 +44,7 @@ fn is_the_same(one: &Frame, other: &Frame) -> bool {
         && members.iter().zip(&other.members).all(|(one, other)| is_member_the_same(one, other))
 }
 
-/// Its election timer runs with the time.
+/// Ignores the election timer, which advances with time.
 fn is_member_the_same(one: &MemberView, other: &MemberView) -> bool {
     let election_elapsed_ticks = other.election_elapsed_ticks;
     one.election_elapsed_ticks == election_elapsed_ticks && one == other
@@ -57,7 +57,7 @@ mod tests {
     use frame::Flight;
 
     #[test]
-    fn only_what_is_new_gives_another_one() {
+    fn the_frame_is_replaced_only_when_its_content_changes() {
         let first = Rc::new(draw::placeholder(3));
         let mut facts = Rc::clone(&first);
         let mut later = (*first).clone();

@@ -1,12 +1,11 @@
-//! What is fetched when somebody wants it, through functions of `boot.js`, which knows the names of
-//! files in this build.
+//! Fetches resources on demand through `boot.js`, which knows this build's file names.
 
 use crate::language::fill;
 use js_sys::{Function, Promise, Reflect};
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 
-/// Calls `etcdlabBoot.FUNCTION(argument)` and tells what its promise comes to, or in words why not.
+/// Calls `etcdlabBoot.FUNCTION(argument)` and passes its result or error message to `tell`.
 pub(crate) fn fetch(
     function: &str,
     argument: Option<&str>,

@@ -1,8 +1,8 @@
-//! What a message from the lab means for a drill or a lesson.
+//! The parts of the lab's messages that drills and lessons react to.
 
 use frame::{DrillReply, FromLab, Judged};
 
-/// Virtual time between two judgements while no command ends.
+/// The virtual time between goal checks while no command finishes.
 pub(crate) const JUDGE_US: u64 = 1_000_000;
 
 pub(crate) enum Heard {
@@ -12,11 +12,11 @@ pub(crate) enum Heard {
     Time(u64),
     /// A command ended.
     Ended(u64),
-    /// An action did.
+    /// An action finished.
     Acted,
-    /// An entry waits for another line.
+    /// The input is incomplete and needs another line.
     Unfinished,
-    /// An entry was read by a command.
+    /// A running command read the line as input.
     Taken(u64),
     Reply(u64, Result<Box<DrillReply>, String>),
     Judged(u64, Result<Judged, String>),

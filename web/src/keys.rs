@@ -1,5 +1,6 @@
-//! The keyboard. A letter goes to the console from wherever it is typed, since every command begins
-//! with one; only in the picture are letters shortcuts. Each is shown in its button's tooltip and in Help.
+//! Global keyboard handling. Letters go to the console from anywhere on the page, since every
+//! command starts with one; they are shortcuts only while the diagram has the focus. Tooltips and
+//! the help dialog list each shortcut.
 
 use crate::lab::Lab;
 use crate::panes::Pane;
@@ -11,7 +12,7 @@ use std::rc::Rc;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, HtmlTextAreaElement, KeyboardEvent};
 
-/// What the help dialog lists: what works everywhere but in a text field.
+/// Shortcuts that work everywhere outside text fields, for the help dialog.
 pub(crate) const SHORTCUTS: [(&str, &str); 7] = texts([
     ("A to Z, /", "go to the console"),
     ("Esc", "go to the picture; no member is selected"),
@@ -22,7 +23,7 @@ pub(crate) const SHORTCUTS: [(&str, &str); 7] = texts([
     ("?", "this list"),
 ]);
 
-/// The same of the picture, where letters are shortcuts.
+/// Shortcuts that work while the diagram has the focus.
 pub(crate) const PICTURE_KEYS: [(&str, &str); 12] = texts([
     ("P", "present: larger, for a class; \u{2192} goes on, \u{2190} shows it again, Esc ends it"),
     ("c", "step to the next commit"),
@@ -38,7 +39,7 @@ pub(crate) const PICTURE_KEYS: [(&str, &str); 12] = texts([
     ("d", "drills: short tasks, checked on the cluster"),
 ]);
 
-/// Keys of the console's line, for the same dialog.
+/// The console's line editing keys.
 pub(crate) const LINE_KEYS: [(&str, &str); 14] = texts([
     ("Tab", "complete; again: list; Shift-Tab goes back"),
     ("\u{2191} \u{2193}", "earlier and later lines (Ctrl-P, Ctrl-N or Alt-P, Alt-N)"),
@@ -84,14 +85,14 @@ pub(crate) fn install(lab: &Rc<Lab>) {
     .forget();
 }
 
-/// The browser's Back and Forward.
+/// Handles the browser's Back and Forward buttons.
 pub(crate) fn follow_history(lab: &Rc<Lab>) {
     let Some(window) = web_sys::window() else { return };
     let lab = Rc::clone(lab);
     EventListener::new(&window, "popstate", move |_| lab.lesson_follow_address()).forget();
 }
 
-/// What has the focus when somebody has turned to the picture.
+/// The CSS selector of the diagram.
 const PICTURE: &str = ".picture";
 
 /// One letter of any script, not the name of a key such as `Enter`.
@@ -100,7 +101,8 @@ fn is_letter(key: &str) -> bool {
     chars.next().is_some_and(char::is_alphabetic) && chars.next().is_none()
 }
 
-/// A letter that was typed outside the console goes on there. True where the browser must not type it too.
+/// Forwards a letter typed elsewhere to the console. Returns true if the browser must not also
+/// insert it.
 fn type_on(lab: &Rc<Lab>, letter: &str) -> bool {
     focus_console(lab);
     let Some(field) =
@@ -110,7 +112,8 @@ fn type_on(lab: &Rc<Lab>, letter: &str) -> bool {
     };
     let document = web_sys::window().and_then(|w| w.document());
     let active = document.and_then(|document| document.active_element());
-    // It is typed where the focus is by now; a field that is not drawn yet cannot have it.
+    // The browser inserts the letter into the focused field, but a hidden field cannot take the
+    // focus.
     let is_there = active.is_some_and(|active| field.is_same_node(Some(&active)));
     if !is_there {
         field.set_value(&(field.value() + letter));
@@ -118,21 +121,21 @@ fn type_on(lab: &Rc<Lab>, letter: &str) -> bool {
     !is_there
 }
 
-/// True where the key belongs to what has the focus.
+/// Whether the focused element or an open dialog handles this key.
 fn taken_elsewhere(target: Option<&Element>, key: &str, lab: &Lab) -> bool {
     if lab.state().is_modal() {
         return true;
     }
     let Some(target) = target else { return false };
     let on = |selector: &str| target.closest(selector).is_ok_and(|found| found.is_some());
-    // A button answers to Space itself.
+    // Space activates a focused button.
     on("input, textarea, select") || (key == " " && on("button, a, summary, [role=button]"))
 }
 
 fn press(lab: &Rc<Lab>, key: &str) -> bool {
     let presents = lab.state().presents;
     match key {
-        // What a presenter's remote sends.
+        // The keys that a presentation remote sends.
         "ArrowRight" | "PageDown" if presents => lab.present_next(),
         "ArrowLeft" | "PageUp" if presents => lab.tell_again(),
         "Escape" if presents => lab.present(false),
@@ -151,7 +154,7 @@ fn press(lab: &Rc<Lab>, key: &str) -> bool {
     true
 }
 
-/// A letter in the picture.
+/// Handles a letter while the diagram has the focus.
 fn press_letter(lab: &Rc<Lab>, key: &str) -> bool {
     match key {
         "P" => lab.present(!lab.state().presents),
@@ -172,13 +175,13 @@ fn act(lab: &Rc<Lab>, action: Action) {
     lab.press(action);
 }
 
-/// Hold while it runs, play while it is held.
+/// Pauses or resumes the simulation.
 pub(crate) fn toggle_time(lab: &Rc<Lab>) {
     let held = lab.state().frame.held;
     lab.act(if held { Action::Play } else { Action::Hold });
 }
 
-/// The element of that test id.
+/// The element with this test id.
 pub(crate) fn element(testid: &str) -> Option<HtmlElement> {
     let document = web_sys::window()?.document()?;
     let found = document.query_selector(&format!("[data-testid={testid}]")).ok()??;
@@ -191,7 +194,7 @@ pub(crate) fn focus_console(lab: &Rc<Lab>) {
         lab.dispatch(Event::Show(Pane::Console));
     }
     if let Some(input) = element("console-input") {
-        // On a small screen the pane shows with the next drawing; it focuses itself then.
+        // On a small screen the pane appears with the next render and then focuses itself.
         let _ = input.focus();
     }
 }
@@ -205,14 +208,14 @@ fn select(lab: &Rc<Lab>, key: &str) {
     }
 }
 
-/// Turns to the picture, or to one member in it: there letters are shortcuts.
+/// Focuses the diagram, or one member in it, which makes letters act as shortcuts.
 pub(crate) fn focus_picture(member: Option<&str>) {
     let member = member.map(|name| format!("{PICTURE} [data-name=\"{name}\"]"));
     let document = web_sys::window().and_then(|w| w.document());
     let found =
         document.and_then(|d| d.query_selector(member.as_deref().unwrap_or(PICTURE)).ok()?);
     if let Some(found) = found {
-        // A shape can have the focus as well, by the same method.
+        // SVG elements have the same `focus` method.
         let _ = found.unchecked_into::<HtmlElement>().focus();
     }
 }
@@ -242,7 +245,7 @@ fn chosen(state: &State, key: &str) -> Option<Action> {
     Some(Action::Member { kind, member: name.clone() })
 }
 
-/// Cuts one member off from all others.
+/// The action that partitions one member from all others.
 pub(crate) fn isolate(state: &State, name: &str) -> Option<Action> {
     let names = state.frame.members.iter().map(|m| m.name.clone());
     let others: Vec<String> = names.filter(|n| n != name).collect();
@@ -256,7 +259,7 @@ mod tests {
     use frame::{Frame, FromLab, MemberView};
 
     #[test]
-    fn a_letter_is_one_of_any_script() {
+    fn letters_of_any_script_are_recognised() {
         for (key, is) in
             [("e", true), ("\u{436}", true), ("Enter", false), ("1", false), ("", false)]
         {
@@ -265,7 +268,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_does_only_what_applies() {
+    fn shortcuts_depend_on_the_state_of_the_member() {
         let mut state = State::new(crate::params::parse(""));
         let member =
             |name: &str, status| MemberView { name: name.into(), status, ..MemberView::default() };

@@ -1,8 +1,8 @@
-//! The page's one handle on the session: state, worker, calls under way, animation frames.
+//! The page's handle on the session: state, worker, pending calls and animation frames.
 //!
-//! It lives outside all components. A message changes the state at once, so the page API sees it
-//! at once; components see it at the next animation frame, and only then is the next frame asked
-//! for.
+//! It lives outside the component tree. A message updates the state immediately, so the page API
+//! sees it at once. Components see it at the next animation frame, which is also when the next
+//! frame is requested from the worker.
 
 use crate::cheats::{self, Cheats};
 use crate::conductor::{self, Conductor};
@@ -28,52 +28,52 @@ use yew::platform::spawn_local;
 /// The number of the session that the page began with.
 const FIRST: u64 = 1;
 
-/// The history is stored so long after it changed.
+/// The delay before a changed history is saved.
 const SAVE_MS: u32 = 1000;
 
 pub(crate) struct Lab {
     state: RefCell<State>,
     session: RefCell<Option<Session>>,
-    /// Sessions that are not on the page, the one that comes back first last.
+    /// The stack of suspended sessions.
     pub(crate) asides: RefCell<Vec<Aside>>,
     last_session: Cell<u64>,
     last_call: Cell<u64>,
-    /// Open calls.
+    /// Pending calls.
     waiting: RefCell<Vec<Waiting>>,
     /// Redraws the page.
     listener: RefCell<Option<Rc<dyn Fn()>>>,
-    /// Hears all messages, for what the first module knows nothing of.
+    /// Receives all messages on behalf of code in the second wasm module.
     beside: RefCell<Option<Ear>>,
     next_draw: RefCell<Option<AnimationFrame>>,
     pace: Pace,
-    /// The history has changed and will be stored.
+    /// A save of the history is scheduled.
     saving: Cell<bool>,
-    /// A story's next step will come.
+    /// The replay's next step is scheduled.
     pub(crate) tells: Cell<bool>,
-    /// The key panel will ask again.
+    /// A key panel query is scheduled.
     pub(crate) keys_wait: Cell<bool>,
-    /// When somebody last did something here, in milliseconds of the wall clock.
+    /// The wall-clock time of the last user activity, in milliseconds.
     pub(crate) touched_ms: Cell<f64>,
     pub(crate) ready: Deferred,
 }
 
-/// Who hears messages.
+/// A message listener.
 pub(crate) type Ear = Rc<dyn Fn(&FromLab)>;
 
-/// Who waits for the answer to an open call.
+/// A pending call and its promise.
 struct Waiting {
     call: u64,
-    /// Of which session.
+    /// The number of the session that it was sent to.
     session: u64,
     deferred: Deferred,
 }
 
 /// A session's worker.
 pub(crate) struct Session {
-    /// From 1; its messages carry it.
+    /// Starts at 1 and tags the session's messages.
     pub(crate) number: u64,
     pub(crate) conductor: Conductor,
-    /// A frame was asked for and has not come.
+    /// A frame request is pending.
     pub(crate) asked: bool,
 }
 
@@ -98,7 +98,7 @@ impl Lab {
         })
     }
 
-    /// Takes the conductor over and starts the session.
+    /// Takes over the conductor from `boot.js` and starts the session.
     pub(crate) fn connect(self: &Rc<Self>) {
         let lab = Rc::clone(self);
         let tell = Closure::<dyn Fn(String)>::new(move |text: String| lab.fail(FIRST, text));
@@ -119,7 +119,7 @@ impl Lab {
         }
     }
 
-    /// Takes a worker over and starts the session that the state is of.
+    /// Takes over a worker and starts a session with the state's parameters.
     pub(crate) fn start_session(self: &Rc<Self>, worker: web_sys::Worker) -> u64 {
         let number = self.last_session.get() + 1;
         self.last_session.set(number);
@@ -140,7 +140,7 @@ impl Lab {
         number
     }
 
-    /// The session on the page, taken off it.
+    /// Detaches and returns the active session.
     pub(crate) fn take_session(&self) -> Option<Session> {
         self.session.borrow_mut().take()
     }
@@ -153,7 +153,7 @@ impl Lab {
         self.state.replace(state)
     }
 
-    /// The page shows another session from now on.
+    /// Requests a frame and redraws after switching sessions.
     pub(crate) fn draw_anew(self: &Rc<Self>) {
         self.ask();
         self.draw_soon();
@@ -165,7 +165,7 @@ impl Lab {
 
     /// Changes the state and redraws with the next animation frame.
     pub(crate) fn dispatch(self: &Rc<Self>, event: Event) {
-        // What was read is stored already; another tab may have written since.
+        // Do not save a history that was just loaded: another tab may have written since.
         let is_stored = matches!(event, Event::Remembered(..));
         let before = Rc::clone(&self.state.borrow().history);
         self.state.borrow_mut().reduce(event);
@@ -187,7 +187,7 @@ impl Lab {
         }
     }
 
-    /// Changes a switch, for this visit and the next ones.
+    /// Changes the settings and saves them for later visits.
     pub(crate) fn change_settings(self: &Rc<Self>, settings: Settings) {
         settings.save();
         self.dispatch(Event::Settings(settings));
@@ -204,22 +204,22 @@ impl Lab {
         }
     }
 
-    /// Who is told when the page must be redrawn.
+    /// Sets the callback that redraws the page.
     pub(crate) fn listen(&self, listener: Rc<dyn Fn()>) {
         *self.listener.borrow_mut() = Some(listener);
     }
 
-    /// Who hears the session's messages beside the state.
+    /// Sets an extra listener for the session's messages.
     pub(crate) fn listen_beside(&self, ear: Ear) {
         *self.beside.borrow_mut() = Some(ear);
     }
 
-    /// The console at which somebody types.
+    /// The name of the active console.
     pub(crate) fn host(&self) -> Rc<str> {
         Rc::clone(&self.state.borrow().desks.host)
     }
 
-    /// A console line, as typed. The promise is for [`api`].
+    /// Runs a console line. The promise is for [`api`].
     pub(crate) fn exec(self: &Rc<Self>, host: &str, line: String) -> Deferred {
         self.touch();
         self.dispatch(Event::Telling(TellingEvent::Pressed));
@@ -230,7 +230,7 @@ impl Lab {
         deferred
     }
 
-    /// A click's action; its command is echoed in the console.
+    /// Performs a click's action and echoes its command in the console.
     pub(crate) fn act(self: &Rc<Self>, action: Action) -> Deferred {
         self.touch();
         self.dispatch(Event::Telling(TellingEvent::Pressed));
@@ -241,8 +241,7 @@ impl Lab {
         deferred
     }
 
-    /// A click that may mean something else on machines of their own: a member is a program there, and is started
-    /// as one.
+    /// Like `act`, but a member that runs as a service on a machine is started with `systemctl`.
     pub(crate) fn press(self: &Rc<Self>, action: Action) {
         let machine = match &action {
             Action::Member { kind: Kind::Start, member } => {
@@ -260,7 +259,7 @@ impl Lab {
         };
     }
 
-    /// Ctrl-C. What was typed and not entered is shown, as a terminal does.
+    /// Sends Ctrl-C. As in a terminal, any text that was typed but not entered is shown.
     pub(crate) fn interrupt(self: &Rc<Self>, host: &str, typed: Option<String>) {
         if let Some(typed) = typed {
             self.dispatch(Event::Interrupted { typed });
@@ -273,7 +272,7 @@ impl Lab {
         self.send(&ToLab::EndOfInput { host: host.into() });
     }
 
-    /// Tab. The answer comes as a message with the call that this returns.
+    /// Requests completions. The response is a message with the returned call id.
     pub(crate) fn complete(&self, host: &str, line: &str, cursor: usize) -> u64 {
         let call = self.next_call();
         let cursor = u32::try_from(cursor).unwrap_or(u32::MAX);
@@ -281,7 +280,7 @@ impl Lab {
         call
     }
 
-    /// The editor was closed; without a text nothing is saved.
+    /// Reports that the editor was closed. Without a text, nothing is saved.
     pub(crate) fn edited(self: &Rc<Self>, host: &str, edit: u64, text: Option<String>) {
         self.dispatch(Event::Edited(edit));
         self.send(&ToLab::Edited { host: host.into(), edit, text });
@@ -299,39 +298,39 @@ impl Lab {
         deferred
     }
 
-    /// Runs a load in a scratch session; the honest panel shows the outcome of puts.
+    /// Runs a benchmark in a scratch session. The `Honest` dialog shows the results for puts.
     pub(crate) fn measure(self: &Rc<Self>, load: measure::Load) -> Deferred {
         measure::load(self, load)
     }
 
-    /// Goes round the workers of a scratch session, empty-handed.
+    /// Measures empty round trips through the workers of a scratch session.
     pub(crate) fn measure_barrier(self: &Rc<Self>, rounds: u32) -> Deferred {
         measure::barrier(self, rounds)
     }
 
-    /// The address that starts the same session.
+    /// The URL that starts the same session.
     pub(crate) fn link(&self) -> String {
         let location = web_sys::window().map(|w| w.location());
         let origin = location.as_ref().and_then(|l| l.origin().ok()).unwrap_or_default();
         let path = location.and_then(|l| l.pathname().ok()).unwrap_or_default();
         let mut params = (*self.state.borrow().params).clone();
-        // A drill above a lesson has a link of its own.
+        // A drill started during a lesson links to the drill.
         let is_drilling = self.state.borrow().drill.has_session;
         let place = self.state.borrow().learning.place().filter(|_| !is_drilling);
         params.lesson = place.map(|(lesson, step)| LessonLink { lesson, step: Some(step) });
         format!("{origin}{path}{}", params::query(&params))
     }
 
-    /// Asks, where something would be lost, and starts the page anew with another release of etcd.
+    /// Reloads the page with another etcd release, asking first if work would be lost.
     pub(crate) fn switch_profile(self: &Rc<Self>, profile: &str) {
         match self.may_end(&fill("Start a new cluster of etcd {0}? This one ends.", &[&profile])) {
             true => self.start_anew(profile),
-            // The list shows what is there again.
+            // Redraw to reset the selector to the running release.
             false => self.draw_soon(),
         }
     }
 
-    /// The release stays as it is, and no other is offered again.
+    /// Keeps the running release and stops offering another.
     pub(crate) fn keep_profile(self: &Rc<Self>) {
         let (settings, options) = {
             let state = self.state.borrow();
@@ -344,21 +343,21 @@ impl Lab {
         self.state.borrow().settings.with_profile(profile).save();
         let mut params = (*self.state.borrow().params).clone();
         params.options.profile = profile.into();
-        // A lesson or a scene has a profile of its own: who wants another leaves it.
+        // Lessons and scenes fix their profile, so switching leaves them.
         (params.lesson, params.scene) = (None, None);
         let location = web_sys::window().map(|w| w.location());
-        // A browser that will not go there says so itself.
+        // The browser reports a failed navigation itself.
         let _ = location.map(|l| l.set_search(&params::query(&params)));
     }
 
-    /// A number for a call whose answer comes as a message.
+    /// Allocates an id for a call whose response arrives as a message.
     pub(crate) fn next_call(&self) -> u64 {
         let call = self.last_call.get() + 1;
         self.last_call.set(call);
         call
     }
 
-    /// The newest of those.
+    /// The most recently allocated call id.
     pub(crate) fn last_call(&self) -> u64 {
         self.last_call.get()
     }
@@ -376,7 +375,7 @@ impl Lab {
         (call, deferred)
     }
 
-    /// A frame was asked for and has not come.
+    /// Whether a frame request is pending.
     pub(crate) fn is_asked(&self) -> bool {
         self.session.borrow().as_ref().is_some_and(|session| session.asked)
     }
@@ -388,7 +387,7 @@ impl Lab {
 
     pub(crate) fn send(&self, message: &ToLab) {
         if let Some(session) = self.session.borrow().as_ref() {
-            // A worker that is gone tells so through its error event.
+            // A dead worker is reported through its error event.
             let _ = session.conductor.send(message);
         }
     }
@@ -405,7 +404,7 @@ impl Lab {
             session.asked = false;
         }
         let answer = Answer::of(&message);
-        // Whoever sent a part of an entry in several lines learns how the whole of it ended.
+        // Every line of a multi-line entry resolves with the result of the whole entry.
         let calls = match &message {
             FromLab::Done { call, .. } => self.state.borrow().console.siblings(*call),
             _ => Vec::new(),
@@ -460,7 +459,7 @@ impl Lab {
         }
     }
 
-    /// Session `number` cannot go on.
+    /// Handles a fatal error in session `number`.
     fn fail(self: &Rc<Self>, number: u64, text: String) {
         if number <= FIRST {
             self.ready.reject(&text);
@@ -473,7 +472,7 @@ impl Lab {
         self.refuse(number, &text);
     }
 
-    /// Nothing of that session will be answered any more.
+    /// Rejects all pending calls of that session.
     pub(crate) fn refuse(&self, number: u64, text: &str) {
         let open = std::mem::take(&mut *self.waiting.borrow_mut());
         let (refused, kept): (Vec<Waiting>, Vec<Waiting>) =
@@ -490,15 +489,15 @@ impl Lab {
         }
         let lab = Rc::clone(self);
         let next = request_animation_frame(move |now_ms| {
-            // The handle is let go first, since drawing may ask for the next one.
+            // Release the handle first, since drawing may request the next animation frame.
             let done = lab.next_draw.borrow_mut().take();
             if !lab.pace.draws(now_ms) {
                 lab.draw_soon();
                 return drop(done);
             }
             let start_ms = js_sys::Date::now();
-            // The worker makes the next frame while this one is drawn. During a measurement the
-            // picture stands still: drawing would take the processor that is being measured.
+            // The worker builds the next frame while this one is drawn. The diagram is frozen
+            // during a benchmark, since drawing would use the CPU that is being measured.
             if lab.state.borrow().measure != Measure::Running {
                 lab.ask();
             }
@@ -506,7 +505,7 @@ impl Lab {
             if let Some(listener) = listener {
                 listener();
             }
-            // Yew draws in a task that was set up before this one.
+            // Yew renders in a task that was queued before this one.
             let drawn = Rc::clone(&lab);
             spawn_local(async move { drawn.pace.took(js_sys::Date::now() - start_ms) });
             lab.keys_ask();
@@ -528,7 +527,7 @@ impl Lab {
     }
 }
 
-/// What a message means for a promise.
+/// How a message settles a promise.
 enum Answer {
     None,
     Ready,
@@ -546,7 +545,7 @@ impl Answer {
             FromLab::Done { call, code, output, .. } => {
                 Answer::Settle { call: *call, value: Ok(api::finished(*code, output)) }
             }
-            // It was read as input: there is no end of its own to wait for.
+            // The line was read as input, so no `Done` will follow.
             FromLab::Taken { call, .. } => {
                 Answer::Settle { call: *call, value: Ok(api::finished(0, "")) }
             }

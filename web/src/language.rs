@@ -1,12 +1,11 @@
-//! The language that the page speaks, and how it is changed.
+//! The page language, and switching it.
 //!
-//! English words stand in the code; others are a text that `boot.js` fetches, before the first drawing
-//! where a language was chosen. `boot.js` also puts the language into `<html lang>`, which is where the
-//! page reads it. It is one choice for everything: lessons follow it where they have that language.
+//! English texts are in the code. Other languages are files that `boot.js` fetches, before the
+//! first render if a language was chosen. `boot.js` also sets `<html lang>`, from which the page
+//! reads the language. Lessons follow the same setting if they have a translation.
 //!
-//! What is no text of the page is marked, for translators' programs and screen readers too:
-//! `translate="no"` for commands, names and values, `lang` for texts that come from elsewhere and have a
-//! language of their own.
+//! Other content is marked for machine translation and screen readers: `translate="no"` on
+//! commands, names and values, and `lang` on texts that may be in a different language.
 
 use crate::fetch::fetch;
 use crate::lab::Lab;
@@ -19,7 +18,7 @@ use std::rc::Rc;
 use wasm_bindgen::JsValue;
 use yew::AttrValue;
 
-/// What can be chosen, by code and its own name. Each but English has a file under `web/words/`.
+/// The languages, by code and native name. All but English have a file under `web/words/`.
 pub(crate) const LANGUAGES: [(&str, &str); 2] = [("en", "English"), ("de", "Deutsch")];
 const CHOICE: &str = "etcd-lab.language";
 
@@ -36,7 +35,7 @@ pub(crate) fn say(english: &'static str) -> AttrValue {
     AttrValue::Static(present().say(english))
 }
 
-/// A text with values in its places `{0}`, `{1}` and so on.
+/// A text in the page's language, with the placeholders `{0}`, `{1}` and so on filled in.
 pub(crate) fn fill(english: &'static str, values: &[&dyn Display]) -> String {
     present().fill(english, values)
 }
@@ -48,15 +47,15 @@ pub(crate) fn code() -> String {
     html.and_then(|html| html.get_attribute("lang")).unwrap_or_default()
 }
 
-/// Speaks with these words from the next drawing on. They stay in memory: few people change their language
-/// often.
+/// Uses these translations from the next render on. They are leaked, since users rarely switch
+/// language.
 pub(crate) fn take(words: &JsValue) {
     let words = words.as_string().unwrap_or_default();
     SPOKEN.set(Language::read(words.leak()));
 }
 
 impl Lab {
-    /// Changes the language, for this visit and the next ones. Sessions go on as they are.
+    /// Switches the language and saves the choice. Sessions keep running.
     pub(crate) fn speak(self: &Rc<Self>, code: String) {
         let lab = Rc::clone(self);
         fetch("fetchWords", Some(code.clone().as_str()), move |words| match words {
@@ -73,7 +72,7 @@ impl Lab {
         });
     }
 
-    /// What the address asked for counts no more. It is drawn anew in any case.
+    /// Drops the language parameter from the URL. Always triggers a redraw.
     fn forget_asked_language(self: &Rc<Self>) {
         let mut params = (*self.state().params).clone();
         let was_asked = !std::mem::take(&mut params.language).is_empty();

@@ -1,4 +1,4 @@
-//! The whole page. It reads one snapshot of the state for each drawing.
+//! The root component. Each render reads one snapshot of the state.
 
 use super::LabHandle;
 use super::banner::Banner;
@@ -95,10 +95,10 @@ pub(crate) fn App(props: &AppProps) -> Html {
     }
 }
 
-/// The one large thing: what happens, drawn, and what can be done about it.
+/// The main pane: the cluster diagram and its controls.
 fn stage(lab: &LabHandle, state: &State) -> Html {
     let (frame, facts, started) = (&state.shown, &state.facts, state.started);
-    // Behind the registry nobody sees messages move.
+    // The registry view covers the diagram, so skip the message animation.
     let is_covered = state.params.options.kubernetes && state.shows_registry;
     let (drawn, present) = if is_covered { (facts.clone(), facts) } else { (state.drawn(), frame) };
     html! {
@@ -135,10 +135,10 @@ fn stage(lab: &LabHandle, state: &State) -> Html {
     }
 }
 
-/// All else, in tabs. What is not shown stays in the document, but for the keys, which ask the lab.
+/// The side tabs. Hidden tabs stay in the DOM, except the key panel, which queries the lab.
 fn beside(lab: &LabHandle, state: &State) -> Html {
     let (started, shown) = (state.started, state.tab);
-    // Of one member the timer can be read.
+    // The member details show a running timer, so they need every frame.
     let frame = if state.selected.is_some() { &state.shown } else { &state.facts };
     html! {
         <section class="pane side" aria-label={shown.title()}>

@@ -1,4 +1,4 @@
-//! Complaints about the address, and what ended the session.
+//! The banner: notices, such as invalid URL parameters, and the error that ended the session.
 
 use super::LabHandle;
 use crate::language::{fill, say};

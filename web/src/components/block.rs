@@ -1,4 +1,4 @@
-//! One command of the console: its line, what it printed, and how it went.
+//! One console command: its line, its output and its exit status.
 
 use super::{LabHandle, words};
 use crate::console::{Block, Kind, Piece, strip};
@@ -10,11 +10,11 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::Element;
 use yew::prelude::*;
 
-/// Of a longer output all can be copied with one press.
+/// Output with more lines than this gets a copy button.
 const COPY_LINES: usize = 30;
-/// What a click or a scene has run is folded when it has more lines.
+/// A script run by a click or a scene is collapsed if it has more lines than this.
 const FOLDED: usize = 3;
-/// Of a pasted line no more than this is shown.
+/// A command line is truncated to this many characters for display.
 const LINE_SHOWN: usize = 2000;
 
 #[derive(Properties, PartialEq)]
@@ -59,7 +59,7 @@ pub(crate) fn BlockView(props: &Props) -> Html {
     }
 }
 
-/// Output that is wider than its place can be reached, and so scrolled, by keyboard.
+/// Makes overflowing output focusable, so that it can be scrolled with the keyboard.
 fn reach_by_keyboard(pre: &NodeRef) {
     let Some(pre) = pre.cast::<Element>() else { return };
     if pre.scroll_width() <= pre.client_width() {
@@ -67,13 +67,13 @@ fn reach_by_keyboard(pre: &NodeRef) {
     }
     let label = say("Wide output");
     for (name, value) in [("tabindex", "0"), ("role", "group"), ("aria-label", &*label)] {
-        // An attribute of such a name can be set.
+        // The attribute names are valid, so this cannot fail.
         pre.set_attribute(name, value).unwrap_or_default();
     }
 }
 
 fn command(block: &Block) -> Html {
-    // What has a strip says there how it went.
+    // A block with a summary strip shows its exit status there.
     let status = match (block.code, &block.after) {
         (None, _) => Some(("running", "\u{2026}".to_string())),
         (Some(0), _) | (_, Some(_)) => None,
@@ -103,7 +103,7 @@ fn command(block: &Block) -> Html {
     }
 }
 
-/// A pasted book would push everything else away.
+/// Truncates a very long line, which would otherwise fill the console.
 fn shown(line: &str) -> String {
     match line.char_indices().nth(LINE_SHOWN) {
         None => line.to_owned(),
@@ -165,7 +165,7 @@ fn facts(props: &Props, pre: NodeRef) -> Html {
     }
 }
 
-/// Copies the output; where the page may not, it selects it.
+/// Copies the output, or selects it if the clipboard is unavailable.
 fn copies(props: &Props, pre: NodeRef) -> Callback<MouseEvent> {
     let (lab, block) = (props.lab.clone(), props.block.clone());
     Callback::from(move |event: MouseEvent| {
@@ -187,7 +187,7 @@ fn copies(props: &Props, pre: NodeRef) -> Callback<MouseEvent> {
     })
 }
 
-/// False where there is no clipboard: the page was not loaded in a safe way.
+/// Returns false if there is no clipboard API, as in an insecure context.
 fn write_clipboard(text: &str) -> bool {
     let write = || {
         let navigator = web_sys::window()?.navigator();
@@ -195,7 +195,7 @@ fn write_clipboard(text: &str) -> bool {
         let write: Function =
             Reflect::get(&clipboard, &"writeText".into()).ok()?.dyn_into().ok()?;
         let promise = write.call1(&clipboard, &JsValue::from_str(text)).ok()?;
-        // A refusal has no reader.
+        // Ignore a rejected write.
         crate::promise::ignore(&promise.dyn_into().ok()?);
         Some(())
     };

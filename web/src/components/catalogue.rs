@@ -1,4 +1,4 @@
-//! All lessons by track, how far the learner is, and the progress to carry elsewhere.
+//! The lesson catalogue: lessons by track, the learner's progress, and its export and import.
 
 use super::LabHandle;
 use super::goals::does;
@@ -112,7 +112,7 @@ fn card_view(
     }
 }
 
-/// What becomes of the progress.
+/// Explains how long this browser keeps the progress, and offers export and import.
 fn keeping(lab: &LabHandle, learning: &Learning) -> Html {
     let words = say(match learning.keeping {
         Keeping::Nothing => {
@@ -147,7 +147,7 @@ fn keeping(lab: &LabHandle, learning: &Learning) -> Html {
     }
 }
 
-/// Lets the browser save a text as a file.
+/// Downloads a text as a file.
 fn offer_file(text: &str) {
     let parts = js_sys::Array::of1(&JsValue::from(text));
     let Ok(blob) = Blob::new_with_str_sequence(&parts) else { return };
@@ -159,7 +159,7 @@ fn offer_file(text: &str) {
         anchor.set_download("etcd-lab-progress.txt");
         anchor.click();
     }
-    // Not at once: the browser still reads it.
+    // Revoke the URL later, since the browser is still reading it.
     Timeout::new(10_000, move || drop(Url::revoke_object_url(&url))).forget();
 }
 
@@ -169,7 +169,7 @@ fn take_file(lab: &LabHandle, event: &Event) {
     let lab = Rc::clone(&lab.0);
     let read = Closure::once(move |text: JsValue| {
         lab.import_progress(&text.as_string().unwrap_or_default());
-        // The same file can be chosen again.
+        // Reset the input so that the same file can be chosen again.
         input.set_value("");
     });
     let _ = file.text().then(&read);

@@ -1,4 +1,4 @@
-//! The cheat sheet: search by task, and put a command into the console's line with one press.
+//! The cheat sheet dialog: search by task, and click a command to insert it at the prompt.
 
 use super::modal::Modal;
 use super::{LabHandle, words};
@@ -82,7 +82,7 @@ fn found<'a>(all: &'a [Row], search: &str) -> (Vec<&'a Row>, String) {
     (rows, words)
 }
 
-/// A row, and before the first of each topic the topic.
+/// Renders a row, preceded by a heading if it is the first of its topic.
 fn view(props: &Props, rows: &[&Row], at: usize, row: &Row) -> Vec<Html> {
     let mut views = Vec::with_capacity(2);
     if at == 0 || rows[at - 1].topic != row.topic {

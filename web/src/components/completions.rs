@@ -37,7 +37,7 @@ pub(crate) fn Completions(props: &Props) -> Html {
         _ => String::new(),
     };
     let candidates = completion.map_or(&[][..], |completion| completion.candidates.as_slice());
-    // A press on the list must not take the focus from the line.
+    // Clicking the list must not take the focus from the input field.
     let onmousedown = Callback::from(|event: MouseEvent| event.prevent_default());
     html! {
         <div class="completions" {onmousedown}>
@@ -78,7 +78,7 @@ fn option(props: &Props, index: usize, candidate: &Candidate, chosen: bool) -> H
     }
 }
 
-/// Scrolls the list alone, never the page around it.
+/// Scrolls the selected candidate into view without scrolling the page.
 fn show_chosen(list: &NodeRef) {
     let Some(list) = list.cast::<HtmlElement>() else { return };
     let chosen = list.query_selector("[aria-selected=true]").ok().flatten();

@@ -24,19 +24,19 @@ pub(crate) struct Props {
     pub(crate) history: Rc<History>,
     pub(crate) settings: Settings,
     pub(crate) completes: bool,
-    /// The address forbids completion.
+    /// A URL parameter disables completion.
     pub(crate) forbidden: bool,
     pub(crate) completed: Option<Rc<(u64, Completion)>>,
     pub(crate) insert: Option<Rc<(u64, String)>>,
     pub(crate) prompt: AttrValue,
-    /// The console that is shown, and all that there are.
+    /// The console that is shown; `hosts` lists all of them.
     pub(crate) host: Rc<str>,
     pub(crate) hosts: Vec<Rc<str>>,
-    /// A small screen shows this pane.
+    /// This pane is the visible one on a small screen.
     pub(crate) shown: bool,
-    /// Time stands still, and with it what runs here.
+    /// The simulation is paused, and so are running commands.
     pub(crate) held: bool,
-    /// The console's module is still on its way.
+    /// The console's wasm module is still loading.
     pub(crate) loads: bool,
     /// A lesson is open.
     pub(crate) is_learning: bool,
@@ -148,12 +148,12 @@ fn title(props: &Props) -> Html {
     }
 }
 
-/// Another machine, where there are several.
+/// The name of another machine, if there is one.
 fn elsewhere(props: &Props) -> Option<&str> {
     props.hosts.iter().map(|host| &**host).find(|host| *host != &*props.host)
 }
 
-/// The consoles of all machines, and one more of the present one.
+/// Buttons that switch between consoles or open another on the current machine.
 fn desks(props: &Props) -> Html {
     let go = |host: String| {
         let lab = props.lab.clone();
@@ -220,8 +220,8 @@ fn switch(
 
 fn log(props: &Props, onscroll: Callback<DomEvent>, list: NodeRef) -> Html {
     let dropped = props.console.dropped;
-    // Blocks announce themselves shortly in a live region of their own: a log that reads ten
-    // lines of a table aloud helps nobody.
+    // The list is not a live region. A separate one announces a short summary of each block, so
+    // that screen readers do not read out whole tables.
     html! {
         <ol
             ref={list}
@@ -252,7 +252,7 @@ fn log(props: &Props, onscroll: Callback<DomEvent>, list: NodeRef) -> Html {
     }
 }
 
-/// A click into the console's empty space goes to the text field, unless text was being selected.
+/// A click on empty console space focuses the input field, unless text is selected.
 fn focus_unless_selecting(lab: &LabHandle, event: &MouseEvent) {
     let target = event.target().and_then(|t| t.dyn_into::<Element>().ok());
     let on_control = target

@@ -1,4 +1,4 @@
-//! The front door: another cluster, or one of the scenes.
+//! The start dialog: create a new cluster or open a scene.
 
 use super::LabHandle;
 use super::goals::does;
@@ -92,7 +92,7 @@ fn scenes(props: &Props) -> Html {
     html! { <ul class="scenes">{ for scenes.iter().map(line) }</ul> }
 }
 
-/// A scene's words in the page's language, else in English.
+/// A scene's texts in the page language, falling back to English.
 pub(super) fn words(scene: &Scene) -> Option<&SceneText> {
     let language = language::code();
     scene.texts.iter().find(|text| text.language == language).or(scene.texts.first())

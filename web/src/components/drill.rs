@@ -1,4 +1,4 @@
-//! The drill panel above the console: the task, how far it is, and what can be done about it.
+//! The drill panel above the console: the task, its goals and its buttons.
 
 use super::LabHandle;
 use super::goals::{self, does, with_code};
@@ -39,7 +39,7 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
     }
 }
 
-/// What the panel shows before the first drill.
+/// The panel's content before the first drill.
 fn lobby(props: &Props) -> Html {
     let drilling = &props.drill;
     let api = |(api, name): (u8, &'static str)| {
@@ -140,7 +140,7 @@ fn under_way(props: &Props, drill: &Drill) -> Html {
     }
 }
 
-/// The buttons while it is not passed.
+/// The buttons shown until the drill is passed.
 fn before(props: &Props) -> Html {
     let drilling = &props.drill;
     let solution = does(&props.lab, Lab::drill_solution);
@@ -179,7 +179,7 @@ fn after(props: &Props) -> Html {
     }
 }
 
-/// The panel's first row: what it is, how the learner stands, and the way out.
+/// The panel's first row: the title, the learner's score and the exit button.
 fn title(props: &Props, what: Html) -> Html {
     let progress = &props.drill.progress;
     let repeat = props.drill.repeat.len();

@@ -1,4 +1,4 @@
-//! The editor dialog: what `vi` and `nano` open here. One file at a time, as plain text.
+//! The editor dialog that `vi` and `nano` open. It edits one file at a time, as plain text.
 
 use super::LabHandle;
 use crate::language::{fill, say};
@@ -14,13 +14,13 @@ pub(crate) struct Props {
     pub(crate) editing: Option<Editing>,
 }
 
-/// How the dialog stands between keys.
+/// The editor's state between keystrokes.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 struct Place {
     line: usize,
     column: usize,
     changed: bool,
-    /// Esc was pressed with changes: the reader is asked.
+    /// Esc was pressed with unsaved changes, so the user is asked to confirm.
     asking: bool,
 }
 
@@ -81,7 +81,7 @@ pub(crate) fn Editor(props: &Props) -> Html {
             event.stop_propagation();
         })
     };
-    // Some other way than Esc to close a dialog, such as a phone's gesture: it counts as Esc.
+    // Treat other ways to cancel the dialog, such as a phone's back gesture, like Esc.
     let oncancel = leave.reform(|event: Event| event.prevent_default());
     let path = props.editing.as_ref().map(|editing| editing.path.clone()).unwrap_or_default();
     html! {
@@ -142,7 +142,7 @@ fn words(place: &Place) -> String {
     fill(text, &[&place.line, &place.column])
 }
 
-/// Shows the file, or closes what was shown.
+/// Opens the dialog with the file, or closes it if there is none.
 fn open(dialog: &NodeRef, field: &NodeRef, editing: Option<&Editing>) {
     let (Some(dialog), Some(field)) =
         (dialog.cast::<HtmlDialogElement>(), field.cast::<HtmlTextAreaElement>())
@@ -169,7 +169,7 @@ fn line_and_column(field: &HtmlTextAreaElement) -> (usize, usize) {
     place_in(&field.value(), at)
 }
 
-/// Line and column, from 1, of a place in units of UTF-16; columns count characters.
+/// The 1-based line and column of a UTF-16 offset. Columns count characters.
 fn place_in(text: &str, at: usize) -> (usize, usize) {
     let (mut line, mut column, mut left) = (1, 1, at);
     for c in text.chars() {

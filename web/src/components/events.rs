@@ -1,4 +1,4 @@
-//! The event log: its newest end, oldest first.
+//! The most recent lines of the event log, oldest first.
 
 use super::LabHandle;
 use super::goals::with_code;
@@ -10,10 +10,10 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// For its language alone.
+    /// Only used to re-render when the language changes.
     pub(crate) lab: LabHandle,
     pub(crate) frame: Rc<Frame>,
-    /// Its tab is open, as in the matrix.
+    /// Whether the tab is visible. Scrolling a hidden tab would force a needless layout.
     pub(crate) seen: bool,
 }
 

@@ -1,4 +1,4 @@
-//! What drills and lessons share: a goal's line, and buttons that act on the lab.
+//! Parts shared by drills and lessons: a goal's list item, and button callbacks.
 
 use super::LabHandle;
 use crate::lab::Lab;
@@ -7,8 +7,8 @@ use frame::GoalView;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// A goal, met or with what is missing. `text` is drawn instead of the goal's plain words.
-/// `lang` is the language of goals and reasons.
+/// Renders a goal, with the reason if it is not met. `text` replaces the goal's plain text. `lang`
+/// is the language of the goal and the reason.
 pub(crate) fn line(at: usize, goal: &GoalView, text: Option<Html>, lang: &str) -> Html {
     let (class, sign, word) = match goal.met {
         true => ("met", "\u{2713}", say("done:")),
@@ -29,7 +29,7 @@ pub(crate) fn line(at: usize, goal: &GoalView, text: Option<Html>, lang: &str) -
     }
 }
 
-/// A text whose words between backquotes are code.
+/// Renders a text, with backquoted spans as code.
 pub(crate) fn with_code(text: &str) -> Html {
     let part = |(at, part): (usize, &str)| {
         let part = part.to_string();

@@ -1,4 +1,4 @@
-//! A lesson on paper: all steps with room to write, then the solutions. Only printers see it.
+//! The print version of a lesson: all steps with space for notes, then the solutions.
 
 use super::LabHandle;
 use super::prose::{blocks, inlines};

@@ -1,4 +1,4 @@
-//! The header: what session this is, and whether it holds what it promises.
+//! The page header: the session's parameters, its invariant status and the main navigation.
 
 use super::LabHandle;
 use crate::language::{self, LANGUAGES, fill, say};
@@ -110,7 +110,7 @@ pub(crate) fn Header(props: &Props) -> Html {
     }
 }
 
-/// Which release of etcd this is. Another one is another session, with the same seed.
+/// The etcd release selector. Changing it starts a new session with the same seed.
 fn release(props: &Props) -> Html {
     let present = &props.frame.profile;
     let onchange = {
@@ -140,7 +140,7 @@ fn release(props: &Props) -> Html {
     }
 }
 
-/// The language of the page and, where they have it, of lessons.
+/// The language selector, for the page and for lessons that are translated.
 fn language(props: &Props) -> Html {
     let present = language::code();
     let onchange = {

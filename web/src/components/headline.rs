@@ -1,4 +1,4 @@
-//! The headline above the picture: the one sentence to read first, and one that follows it.
+//! The headline above the diagram: a one-sentence status and a line of detail.
 
 use super::LabHandle;
 use crate::language::{fill, present};
@@ -9,11 +9,11 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// For its language alone.
+    /// Only used to re-render when the language changes.
     pub(crate) lab: LabHandle,
     pub(crate) frame: Rc<Frame>,
     pub(crate) started: bool,
-    /// A scene's commands have not ended.
+    /// A scene's setup commands are still running.
     pub(crate) sets_up: bool,
 }
 

@@ -1,4 +1,4 @@
-//! Help: what to try first, the shortcuts, and the legend of the picture.
+//! The help dialog: commands to try, keyboard shortcuts and the diagram's legend.
 
 use super::LabHandle;
 use super::modal::Modal;

@@ -1,4 +1,5 @@
-//! What is real here, what is simulated, and how fast this tab is beside the real thing.
+//! The dialog that lists which parts are real and which simulated, and compares speed with real
+//! etcd.
 
 use super::LabHandle;
 use super::header::grouped;
@@ -73,7 +74,7 @@ const SIMULATED: [(&str, &str); 7] = texts([
     ),
 ]);
 
-/// The lab's own release.
+/// The version of etcd-lab itself.
 const VERSION: &str = concat!("etcd-lab ", env!("CARGO_PKG_VERSION"));
 
 #[component]

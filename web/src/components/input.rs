@@ -1,9 +1,9 @@
-//! The console's line: a text field with readline's keys, the ghost of an earlier line, and the list
-//! of completions.
+//! The console's input field, with readline keys, suggestions from the history (the ghost) and the
+//! completion list.
 //!
-//! The field is the master of its text; [`LineEditor`] takes it over before each key and gives it back
-//! afterwards, so that typing, input methods, dictation, screen readers and the clipboard stay the
-//! browser's.
+//! The DOM field owns the text. [`LineEditor`] reads it before each key and writes it back
+//! afterwards, so the browser still handles typing, input methods, dictation, screen readers and
+//! the clipboard.
 
 use super::LabHandle;
 use super::completions::Completions;
@@ -19,11 +19,11 @@ use wasm_bindgen::JsCast;
 use web_sys::{ClipboardEvent, Event as DomEvent, HtmlElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
-/// The field grows to so many lines.
+/// The maximum height of the field, in lines.
 const ROWS_MAX: usize = 8;
 /// A command, and so the same in every language.
 const EXAMPLE: &str = "etcdctl put name Alice";
-/// Behind a longer line no ghost is looked for.
+/// Longer lines get no history suggestion.
 const GHOST_MAX: usize = 400;
 
 #[derive(Properties, PartialEq)]
@@ -37,14 +37,14 @@ pub(crate) struct Props {
     pub(crate) insert: Option<Rc<(u64, String)>>,
     pub(crate) prompt: AttrValue,
     pub(crate) shown: bool,
-    /// Nothing was entered yet, and no lesson says what to enter: an example helps.
+    /// Show an example command: nothing has been entered yet and no lesson is open.
     pub(crate) is_new: bool,
 }
 
-/// Runs a change of the line on the text field.
+/// Applies an edit to the text field.
 type Change = Rc<dyn Fn(&dyn Fn(&mut Typing))>;
 
-/// What is known of the line between keys.
+/// The input state between keystrokes.
 #[derive(Default)]
 pub(crate) struct Typing {
     pub(crate) editor: LineEditor,
@@ -88,7 +88,7 @@ pub(crate) fn InputLine(props: &Props) -> Html {
             }
         }
     });
-    // It also draws what depends on the line.
+    // Also re-renders the parts that depend on the line.
     let change: Change = {
         let (field, typing, redraw) = (field.clone(), typing.clone(), redraw.clone());
         Rc::new(move |act| {
@@ -112,7 +112,7 @@ pub(crate) fn InputLine(props: &Props) -> Html {
         move |insert: &Option<Rc<(u64, String)>>| {
             if let (Some(insert), Some(field)) = (insert, field.cast::<HtmlElement>()) {
                 change(&|typing| typing.editor.set(insert.1.clone(), insert.1.len()));
-                // A dialog that closes gives the focus back to where it was: this comes after it.
+                // Deferred, because a closing dialog first restores the previous focus.
                 Timeout::new(0, move || drop(field.focus())).forget();
             }
         }
@@ -231,7 +231,7 @@ fn field_of(event: &DomEvent) -> Option<HtmlTextAreaElement> {
     event.target().and_then(|t| t.dyn_into().ok())
 }
 
-/// What a key needs to know.
+/// The context for handling a key press.
 struct Pressing<'a> {
     lab: &'a LabHandle,
     history: &'a History,
@@ -263,7 +263,7 @@ impl Pressing<'_> {
             "ArrowDown" | "ArrowRight" => typing.tab.go(1),
             "ArrowUp" | "ArrowLeft" => typing.tab.go(-1),
             "Escape" => typing.tab.leave(),
-            // The line has the chosen one already.
+            // The line already contains the selected candidate.
             "Enter" if typing.tab.listed().is_some_and(|listed| listed.chosen.is_some()) => {
                 typing.tab = Tab::Idle;
                 return true;
@@ -306,7 +306,7 @@ impl Pressing<'_> {
             Effect::EndOfInput => self.lab.0.end_of_input(&self.lab.0.host()),
             Effect::Clear => self.lab.0.dispatch(Event::ClearConsole),
             Effect::Leave => {
-                // On a phone this also puts its keyboard away.
+                // On a phone this also hides the on-screen keyboard.
                 let _ = field.blur();
                 focus_picture(None);
             }
@@ -321,7 +321,7 @@ impl Pressing<'_> {
         if self.secret || (back && !listed) {
             return false;
         }
-        // Nothing is put in and nothing is left: Esc leads on from here.
+        // Swallow Tab: it neither inserts text nor moves the focus. Esc leaves the field.
         if !self.completes {
             self.lab.0.dispatch(Event::Say(fill("Completion is off; Esc leaves the console", &[])));
             return true;
@@ -339,7 +339,7 @@ impl Pressing<'_> {
     }
 }
 
-/// Takes the answer to a Tab into the line.
+/// Applies a completion response to the line.
 fn answer(lab: &LabHandle, typing: &mut Typing, completed: &(u64, Completion)) {
     let (call, completion) = completed;
     let line = typing.line();
@@ -358,7 +358,7 @@ fn answer(lab: &LabHandle, typing: &mut Typing, completed: &(u64, Completion)) {
     }));
 }
 
-/// With Alt some systems type other characters: the key's place says which letter was meant.
+/// On some systems Alt changes the typed character, so use the physical key to find the letter.
 fn key_name(event: &KeyboardEvent) -> String {
     let name = event.key();
     if !event.alt_key() || event.ctrl_key() {
@@ -375,7 +375,7 @@ fn key_name(event: &KeyboardEvent) -> String {
     }
 }
 
-/// Ctrl-C copies where something is selected.
+/// Whether any text is selected, in which case Ctrl-C copies.
 fn is_selected(field: &HtmlTextAreaElement) -> bool {
     let in_field = field.selection_start().ok().flatten() != field.selection_end().ok().flatten();
     in_field || !selected_text().is_empty()
@@ -408,7 +408,7 @@ fn paste(lab: &LabHandle, event: &DomEvent) {
     }
 }
 
-/// A browser counts in units of UTF-16, the editor in bytes.
+/// Converts the browser's UTF-16 offset to the editor's byte offset.
 fn from_utf16(text: &str, at: u32) -> usize {
     let mut left = at as usize;
     for (index, c) in text.char_indices() {
@@ -429,7 +429,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn places_are_counted_both_ways() {
+    fn offsets_convert_between_bytes_and_utf16() {
         let text = "a\u{e9}\u{20ac}\u{1f600}z";
         for (bytes, units) in [(0, 0), (1, 1), (3, 2), (6, 3), (10, 5), (11, 6)] {
             assert_eq!(to_utf16(text, bytes), units);

@@ -1,4 +1,4 @@
-//! The members as a table, and one member in full with its links.
+//! The member table, and the details and links of the selected member.
 
 use super::LabHandle;
 use super::picture::link_actions;
@@ -26,7 +26,7 @@ pub(crate) fn Inspector(props: &Props) -> Html {
             if let Some(member) = member {
                 <div key="one" class="one">{ detail(member, props) }</div>
             } else {
-                // Before a member runs there may be machines.
+                // There may be machines but no members yet.
                 <div key="all" class="all" hidden={props.started && props.frame.members.is_empty()}>
                     { table(props) }
                 </div>
@@ -171,7 +171,7 @@ fn facts(member: &MemberView) -> Html {
         Role::Leader => "since quorum check",
         _ => "election timer",
     });
-    // Whom it follows and voted for stands in the sentence above.
+    // The sentence above already gives the member's leader and vote.
     let facts = texts([
         ("release", dash(&member.version)),
         ("cluster", dash(&cluster(member))),

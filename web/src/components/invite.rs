@@ -1,4 +1,4 @@
-//! The one invitation: the first lesson for who is new, the next one for who comes back.
+//! The banner that suggests a lesson: the first for a new visitor, the next for a returning one.
 
 use super::LabHandle;
 use super::goals::does;
@@ -12,7 +12,7 @@ use yew::prelude::*;
 pub(crate) struct Props {
     pub(crate) lab: LabHandle,
     pub(crate) learning: Rc<Learning>,
-    /// Something else has the learner's attention.
+    /// Hidden while the learner is busy with something else.
     pub(crate) hidden: bool,
 }
 
@@ -26,7 +26,7 @@ pub(crate) fn Invite(props: &Props) -> Html {
     };
     let language = language::code();
     let text = next.and_then(|card| Some((card, text_in(card, &language)?)));
-    // Its line is there from the start: what comes late must not push the picture down.
+    // Reserve the row while the index loads, so that the diagram does not shift down later.
     let is_awaited = matches!(learning.index, Index::Unread | Index::Loading);
     let has_nothing = text.is_none() && !is_awaited;
     let is_hidden = props.hidden || learning.open || progress.is_settled || has_nothing;
@@ -36,7 +36,7 @@ pub(crate) fn Invite(props: &Props) -> Html {
                 true => (say("New to etcd?"), fill("Start \u{2018}{0}\u{2019}", &[&text.title])),
                 false => (say("Go on?"), text.title.clone()),
             };
-            // The title alone is in the lesson's language.
+            // Only the title is in the lesson's language.
             let lang = (!progress.is_empty()).then(|| text.language.clone());
             let id = card.id.clone();
             let begin = does(&props.lab, move |lab| lab.lesson_begin(id.clone()));

@@ -1,5 +1,5 @@
-//! The keys that are stored, as a tree or in order: a grid of which only the rows in sight exist. The
-//! focus stays on the grid; the row that the keyboard acts on is its active descendant.
+//! The key panel: stored keys as a tree or a sorted list, in a virtualised grid. The focus stays on
+//! the grid; the row that the keyboard acts on is its active descendant.
 
 use super::LabHandle;
 use super::goals::with_code;
@@ -14,7 +14,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
-/// Rows that exist on each side of those in sight.
+/// Extra rows rendered above and below the visible ones.
 const BEYOND: usize = 10;
 
 #[derive(Properties)]
@@ -76,7 +76,7 @@ pub(crate) fn KeyPanel(props: &Props) -> Html {
     }
 }
 
-/// Buttons' words and tooltips.
+/// A button's label and tooltip.
 type Words = (&'static str, &'static str);
 const TREE: Words = texts(("Tree", "Keys that begin alike below one row"));
 const SORTED: Words = texts(("Sorted", "All keys in order of their bytes"));
@@ -135,7 +135,7 @@ fn tools(lab: &LabHandle, keys: &Keyspace) -> Html {
     }
 }
 
-/// Whose keys, how many, and what the drawing is not.
+/// The status line: the key count, the member that was read and a note on the view.
 fn status(keys: &Keyspace) -> String {
     let what = say(match (keys.nobody, keys.is_sorted) {
         (true, _) => "No member runs that could be asked.",
@@ -173,7 +173,7 @@ fn rows(lab: &LabHandle, keys: &Keyspace, node: NodeRef) -> Html {
     let last = (sight.first + sight.count + BEYOND).clamp(first, count);
     let active = (first..last).contains(&keys.active).then(|| format!("key-row-{}", keys.active));
     let role = if keys.is_sorted { "grid" } else { "treegrid" };
-    // No style is allowed in the document; an empty picture may have a height.
+    // The CSP forbids inline styles, so an empty SVG with a height serves as the spacer.
     let space = |rows: usize| {
         let px = rows as u64 * u64::from(sight.row_px.unsigned_abs());
         html! { <svg class="space" width="1" height={px.to_string()} aria-hidden="true" /> }
@@ -234,7 +234,7 @@ fn click(lab: &LabHandle, event: &MouseEvent) {
     }
 }
 
-/// What a click or Enter on a row does.
+/// Handles a click or Enter on a row.
 fn press_row(lab: &LabHandle, row: &Row) {
     let key = row.pair.key.clone();
     lab.0.dispatch(Event::Keys(match row.kind {
@@ -243,14 +243,14 @@ fn press_row(lab: &LabHandle, row: &Row) {
         Kind::More => KeysEvent::Sorted(true),
     }));
     if row.kind == Kind::More {
-        // Of a prefix that is no text, all keys are shown.
+        // If the prefix is not valid UTF-8, show all keys.
         let prefix = String::from_utf8(row.pair.key.clone()).unwrap_or_default();
         let prefix = prefix.trim_start_matches('\0').to_string();
         lab.0.dispatch(Event::Keys(KeysEvent::Prefix(prefix)));
     }
 }
 
-/// A key on the panel; true where it was for it.
+/// Handles a key press on the panel. Returns whether it was consumed.
 fn press(lab: &LabHandle, grid: &HtmlElement, event: &KeyboardEvent) -> bool {
     if event.ctrl_key() || event.meta_key() || event.alt_key() {
         return false;
@@ -291,28 +291,28 @@ fn press(lab: &LabHandle, grid: &HtmlElement, event: &KeyboardEvent) -> bool {
     true
 }
 
-/// The row below which the one at `place` stands; itself where there is none.
+/// The parent of the row at `place`, or `place` itself if it has none.
 fn above(seen: &Seen, place: usize) -> usize {
     let level = |place| seen.row(place).map_or(0, |row| row.level);
     (0..place).rev().find(|other| level(*other) < level(place)).unwrap_or(place)
 }
 
-/// Details that open have the focus; where they close, the grid has it again.
+/// Moves the focus to the details when they open, and back to the grid when they close.
 fn keep_focus(is_open: bool, grid: &HtmlElement) {
     let Some(document) = grid.owner_document() else { return };
     let back = keys::element("key-back");
-    // Somebody who is in another place stays there.
+    // Do not steal the focus from elsewhere on the page.
     let is_here = document.active_element().is_none_or(|active| {
         active.tag_name() == "BODY" || active.closest(".keys-panel").is_ok_and(|at| at.is_some())
     });
     if is_here {
         let element = if is_open { back } else { Some(grid.clone()) };
-        // What is not in the document any more needs no focus.
+        // The element may have left the DOM.
         let _ = element.map(|element| element.focus());
     }
 }
 
-/// Tells which rows are in sight, if those are others than before.
+/// Reports the range of visible rows if it has changed.
 fn measure(grid: &HtmlElement, lab: &LabHandle) {
     let keys = Rc::clone(&lab.0.state().keyspace);
     let row = grid.query_selector("[id^=key-row-]").ok().flatten();
@@ -320,13 +320,13 @@ fn measure(grid: &HtmlElement, lab: &LabHandle) {
     let (height, row_px) = (grid.client_height(), if row_px > 0 { row_px } else { 24 });
     let first = (grid.scroll_top() / row_px) as usize;
     let sight = Sight { first, count: (height / row_px + 1) as usize, row_px };
-    // What is hidden has no height.
+    // A hidden grid has no height.
     if height > 0 && sight != keys.sight {
         lab.0.dispatch(Event::Keys(KeysEvent::Sight(sight)));
     }
 }
 
-/// Scrolls so that a row is in sight, below the head.
+/// Scrolls a row into view below the header.
 fn bring(grid: &HtmlElement, row: i32, px: i32) {
     let top = row.saturating_mul(px);
     let head_px = grid.first_element_child().map_or(0, |head| head.client_height());

@@ -1,4 +1,4 @@
-//! One row of the key panel's grid, and one key in full.
+//! One row of the key panel's grid, and the details of one key.
 
 use super::inspector::facts_list;
 use crate::keyspace::{Keyspace, Kind, Row, line, note, shown, shown_key};
@@ -7,9 +7,9 @@ use draw::{plural, texts};
 use yew::prelude::*;
 use yew::virtual_dom::Key;
 
-/// Of a value or name so many characters are drawn in a row.
+/// The maximum number of characters of a key or value shown in a row.
 const SHOWN: usize = 120;
-/// What a built-in object of Kubernetes begins with.
+/// The magic prefix of protobuf-encoded Kubernetes objects.
 const KUBERNETES: &[u8] = b"k8s\0";
 const COLUMNS: [&str; 6] = texts(["key", "create", "mod", "ver", "lease", "value"]);
 
@@ -22,7 +22,7 @@ pub(super) fn head() -> Html {
     }
 }
 
-/// The row at that place; none while it is still to come.
+/// Renders the row at `place`. `row` is `None` while it is loading.
 pub(super) fn row_view(keys: &Keyspace, place: usize, row: Option<&Row>) -> Html {
     let bytes: &[u8] = row.map_or(&[], |row| &row.pair.key);
     let kind = row.map(|row| row.kind);
@@ -60,12 +60,12 @@ pub(super) fn row_view(keys: &Keyspace, place: usize, row: Option<&Row>) -> Html
     }
 }
 
-/// What is special about a key, behind a sign; empty where nothing is.
+/// The note on a special key, with a marker. Empty for an ordinary key.
 fn shown_note(key: &[u8]) -> String {
     note(key).map_or_else(String::new, |note| format!("\u{25c6} {}", say(note)))
 }
 
-/// Tells rows apart for the drawing: the kind, then each byte as a character.
+/// The row's Yew key: its kind, then each byte as a character.
 fn key_of(place: usize, row: Option<&Row>) -> Key {
     let Some(row) = row else { return Key::from(place.to_string()) };
     let mut key: String = row.pair.key.iter().map(|byte| char::from(*byte)).collect();
@@ -76,9 +76,9 @@ fn key_of(place: usize, row: Option<&Row>) -> Key {
 fn cell(class: &'static str, text: String) -> Html {
     let is_data = matches!(class, "key" | "value" | "value bytes");
     let translate = is_data.then_some("no");
-    // A narrow panel has no head and names these in each row.
+    // A narrow panel has no header and labels these columns in each row.
     let column = matches!(class, "create" | "mod" | "ver").then(|| say(class));
-    // In an element of its own, which may be cut at its beginning.
+    // A separate element, so that CSS can truncate the text at its start.
     html! { <span {class} role="gridcell" {translate} data-column={column}><bdi>{ text }</bdi></span> }
 }
 
@@ -94,7 +94,7 @@ fn cells(row: &Row, is_open: bool, is_sorted: bool) -> Html {
         _ => "",
     };
     let from = row.named_from.min(pair.key.len());
-    // The key that is the prefix itself has no name of its own.
+    // A key equal to the prefix has an empty remainder.
     let name = match from == pair.key.len() {
         true => fill("(itself)", &[]),
         false => shown_key(&pair.key[from..]),
@@ -124,7 +124,7 @@ fn cells(row: &Row, is_open: bool, is_sorted: bool) -> Html {
     }
 }
 
-/// All that is known of the key whose details are shown.
+/// The details of the selected key.
 pub(super) fn detail(key: &[u8], keys: &Keyspace) -> Html {
     let pair = keys.seen.as_ref().and_then(|seen| seen.detail.clone());
     let is_gone = pair.is_none() && !keys.is_behind();

@@ -1,9 +1,9 @@
-//! What no first screen shows: drawn by a second module, which comes once the cluster runs or somebody asks
-//! for it.
+//! Components that the first screen does not need. They are in a second wasm module, loaded once
+//! the cluster runs or the user opens one of them.
 //!
-//! With the feature `split` the bundler cuts `ui.wasm` in two behind [`made`]. Both share memory and functions,
-//! so that nothing is in both, and components know nothing of it. Without the feature there is one module, and
-//! the same order of things.
+//! With the feature `split`, the bundler splits `ui.wasm` at [`made`]. The two modules share memory
+//! and functions, so no code is duplicated and components are unaware of the split. Without the
+//! feature there is one module, with the same loading sequence.
 
 use super::LabHandle;
 use super::cheats::CheatSheet;
@@ -30,7 +30,7 @@ use std::task::{Context, Poll, Waker};
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
-/// How long after a failure the next attempt comes.
+/// The delay before retrying a failed load.
 const AGAIN_MS: u32 = 5_000;
 
 /// A component of the second module.
@@ -53,7 +53,7 @@ pub(crate) enum Part {
     Setting,
 }
 
-/// What a component shows is taken from the state here, so that the first module knows nothing of it.
+/// Props are built from the state here, to keep that code out of the first module.
 fn draw(part: Part, lab: &LabHandle, state: &State) -> Html {
     let lab = lab.clone();
     match part {
@@ -93,11 +93,11 @@ fn draw(part: Part, lab: &LabHandle, state: &State) -> Html {
     }
 }
 
-/// The second module could not be had.
+/// The second module could not be loaded.
 #[derive(Debug)]
 struct Absent;
 
-/// Everything that is reached from here alone is in the second module.
+/// Code that is reachable only from here goes into the second module.
 #[cfg(feature = "split")]
 mod cut {
     use super::{Absent, LabHandle, Part, State, draw};
@@ -130,13 +130,13 @@ mod cut {
     }
 }
 
-/// Draws it, or nothing until the second module is there.
+/// Renders the part, or a placeholder until the second module has loaded.
 pub(crate) fn later(lab: &LabHandle, state: &State, part: Part) -> Html {
     let nothing = || html! { <span hidden=true></span> };
     if !state.has_all {
         return nothing();
     }
-    // Nothing is waited for any more: the first look at it is the last.
+    // The module has loaded, so the future is ready on its first poll.
     let mut made = std::pin::pin!(cut::made(part, lab, state));
     match made.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
         Poll::Ready(Ok(drawn)) => drawn,
@@ -155,7 +155,7 @@ pub(crate) fn use_second_module(lab: &LabHandle, wanted: bool) {
     });
 }
 
-/// Tries until it is there, and says once that it is not.
+/// Retries until the module loads. Only the first failure is reported.
 async fn fetch(lab: LabHandle, has_said: bool) {
     if cut::fetch().await.is_ok() {
         return lab.0.dispatch(Event::HasAll);

@@ -1,4 +1,4 @@
-//! The writes of `/registry`, the newest below, with a column for each kind of writer.
+//! The write log of `/registry`, newest last, with a column for each kind of writer.
 
 use super::registry::Desk;
 use super::tail::{End, Grows, stay_at_end_of, watch_end};
@@ -45,7 +45,7 @@ struct RowProps {
     desk: Desk,
 }
 
-/// A component, so that the hundreds that stay are not drawn again for the one that comes.
+/// A separate component, so that a new write does not re-render hundreds of existing rows.
 #[component]
 fn Row(RowProps { write, desk }: &RowProps) -> Html {
     let chosen = write.clone();
@@ -76,7 +76,7 @@ fn Row(RowProps { write, desk }: &RowProps) -> Html {
     }
 }
 
-/// What was done to a key.
+/// The label for a kind of write.
 pub(super) fn deed(deed: Deed) -> &'static str {
     texts(match deed {
         Deed::Create => "created",
@@ -85,7 +85,7 @@ pub(super) fn deed(deed: Deed) -> &'static str {
     })
 }
 
-/// The name of who has written, as exactly as it is known.
+/// The most specific known name of the writer.
 pub(super) fn who(write: &WriteView) -> String {
     match (write.program.as_str(), write.part.as_str()) {
         ("", _) => fill("past the API server", &[]),
@@ -97,7 +97,7 @@ pub(super) fn who(write: &WriteView) -> String {
 
 #[derive(Properties, PartialEq)]
 struct RowsProps {
-    /// Its time and revision: several writes can have the same instant.
+    /// The newest write's time and revision. Several writes can have the same time.
     newest: Option<(u64, i64)>,
     count: usize,
     seen: bool,
@@ -105,7 +105,7 @@ struct RowsProps {
     children: Children,
 }
 
-/// Scrolls, and stays at its end.
+/// A scrolling container that follows the newest row.
 #[component]
 fn Rows(props: &RowsProps) -> Html {
     let list = use_node_ref();

@@ -16,7 +16,7 @@ use yew::prelude::*;
 pub(crate) struct Props {
     pub(crate) lab: LabHandle,
     pub(crate) learning: Rc<Learning>,
-    /// A drill has the page; the lesson waits.
+    /// A drill is running, so the lesson is suspended.
     pub(crate) drilling: bool,
 }
 
@@ -76,7 +76,7 @@ fn lesson_view(props: &Props, lesson: &Rc<Lesson>) -> Html {
     }
 }
 
-/// The lesson's title, how long it is, and where the learner is in it.
+/// The lesson's title, length and step indicator.
 fn head(props: &Props, lesson: &Lesson, run: &Run) -> Html {
     let progress = &props.learning.progress;
     let mark = |(at, step): (usize, &LessonStep)| {
@@ -136,7 +136,7 @@ fn step_view(props: &Props, lesson: &Lesson, step: &LessonStep) -> Html {
         Phase::Open if run.is_skipped => Some(say("The solution is played.")),
         _ => None,
     };
-    // What has happened cannot be predicted any more.
+    // Do not ask for a prediction once the outcome is known.
     let is_moot =
         step.prediction.is_none() || state.is_some() || (is_passed && run.predicted.is_none());
     let lang = &AttrValue::from(lesson.language.clone());
@@ -158,7 +158,7 @@ fn step_view(props: &Props, lesson: &Lesson, step: &LessonStep) -> Html {
             <p class="bad" role="alert" hidden={!matches!(run.phase, Phase::Failed(_))}>
                 { if let Phase::Failed(text) = &run.phase { text.clone() } else { String::new() } }
             </p>
-            // What has to come true would give the answer away.
+            // The goals would reveal the answer to the prediction.
             <p class="hint" hidden={!hides_goals}>{ say("What is to be done is shown once you have answered, or tried.") }</p>
             <ul class="goals" data-testid="lesson-goals" hidden={hides_goals}>
                 { for run.goals.iter().enumerate().map(|(at, goal)| {
@@ -294,7 +294,7 @@ fn end_verbs(props: &Props) -> Html {
     }
 }
 
-/// What is seldom wanted.
+/// The menu of rarely used actions.
 fn more(props: &Props) -> Html {
     html! {
         <details class="more" hidden={props.learning.copy.is_some()}>
@@ -320,7 +320,7 @@ fn more(props: &Props) -> Html {
     }
 }
 
-/// A question; once it is answered, which option is right and why.
+/// Renders a question and, once it is answered, the correct option and the explanation.
 fn asked(
     (lab, lang): (&LabHandle, &AttrValue),
     title: &str,
@@ -369,7 +369,7 @@ fn asked(
 
 pub(crate) fn print() {
     if let Some(window) = web_sys::window() {
-        // A browser without a printer says so itself.
+        // The browser reports printing problems itself.
         let _ = window.print();
     }
 }

@@ -1,4 +1,5 @@
-//! One write: its way from who has asked for it to the majority and back, and what its key holds now.
+//! The value inspector: a write's path from the client to the quorum and back, and the key's
+//! current value.
 
 use super::ledger::{deed, who};
 use super::registry::Desk;
@@ -13,7 +14,7 @@ use frame::kubernetes::{Deed, Letter, Piece, WriteView};
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
-/// Of a value so many bytes are drawn.
+/// The maximum number of value bytes shown.
 const SHOWN: usize = 8_192;
 
 pub(super) fn draw(write: &WriteView, state: &Registry, desk: &Desk) -> Html {
@@ -37,7 +38,7 @@ pub(super) fn draw(write: &WriteView, state: &Registry, desk: &Desk) -> Html {
     }
 }
 
-/// Each step, and how long after the request it came.
+/// The steps of a write, each with its delay since the request.
 fn way(write: &WriteView, state: &Registry, desk: &Desk) -> Vec<(String, String)> {
     let after = |us: u64| match us.saturating_sub(write.asked_us) {
         0 => String::new(),
@@ -90,7 +91,7 @@ fn way(write: &WriteView, state: &Registry, desk: &Desk) -> Vec<(String, String)
     steps
 }
 
-/// What buttons need. Two are equal: they lead to the same state.
+/// A `Desk` as a prop. It compares only the lab handle, since all refer to the same state.
 #[derive(Clone)]
 struct Held(Desk);
 
@@ -169,7 +170,7 @@ fn Open(props: &Props) -> Html {
     }
 }
 
-/// Enters the command where etcd runs.
+/// Runs the put command on a machine that runs etcd.
 fn put(desk: &Desk, key: &[u8], text: &str, is_binary: bool) {
     let lab = &desk.lab.0;
     let (line, machine) = {
@@ -186,7 +187,7 @@ fn put(desk: &Desk, key: &[u8], text: &str, is_binary: bool) {
     lab.exec(&host, line);
 }
 
-/// The value's bytes as text, and what each run of them is. What is no text is a dot.
+/// Splits a value into classified runs of text. Unprintable bytes become dots.
 fn spans(value: &[u8], pieces: &[(Piece, u32)]) -> Vec<(&'static str, String)> {
     let mut rest = &value[..value.len().min(SHOWN)];
     let mut spans = Vec::new();
@@ -199,7 +200,7 @@ fn spans(value: &[u8], pieces: &[(Piece, u32)]) -> Vec<(&'static str, String)> {
             Piece::Object => "object",
             Piece::Sealed | Piece::Unknown => "sealed",
         };
-        // In protobuf a line's end is a number like any other.
+        // In protobuf, a newline byte is just data.
         let has_lines = pieces.len() == 1;
         let text = own.iter().map(|byte| match byte {
             b'\n' if has_lines => '\n',

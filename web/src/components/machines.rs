@@ -1,4 +1,4 @@
-//! The machines as a table: where each is, its services, and where somebody listens.
+//! The machine table: addresses, services and listening ports.
 
 use crate::language::say;
 use frame::{Frame, HostView};
@@ -8,7 +8,7 @@ use yew::prelude::*;
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     pub(crate) frame: Rc<Frame>,
-    /// A member; its machine is shown alone.
+    /// The selected member. If set, only its machine is shown.
     pub(crate) selected: Option<String>,
 }
 

@@ -14,20 +14,20 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    /// For its language alone.
+    /// Only used to re-render when the language changes.
     pub(crate) lab: LabHandle,
     pub(crate) frame: Rc<Frame>,
     pub(crate) started: bool,
-    /// Its tab is open. Out of sight there is no end to keep in sight, and to ask for one would take a layout.
+    /// Whether the tab is visible. Scrolling a hidden tab would force a needless layout.
     pub(crate) seen: bool,
 }
 
-/// So many of the newest indexes get a column.
+/// The number of most recent indexes shown.
 const COLUMNS: usize = 12;
-/// What a cluster writes before anybody uses it. Fewer such entries than this are shown as they are.
+/// Labels of bootstrap entries. They are collapsed if there are at least `SET_UP_LEAST`.
 const SET_UP: [&str; 4] = ["add ", "publish ", "version ", "empty"];
 const SET_UP_LEAST: usize = 3;
-/// Longer labels lose their middle: of a key, its end tells it from the next one.
+/// Longer labels are shortened in the middle, since keys usually differ at the end.
 const LABEL_MAX: usize = 13;
 
 #[component]
@@ -42,11 +42,11 @@ pub(crate) fn Matrix(props: &Props) -> Html {
         let shows_all = shows_all.clone();
         Callback::from(move |_: MouseEvent| shows_all.set(true))
     };
-    // Tables below each other have cells of one width.
+    // Stacked tables share one cell width.
     let widest = columns.iter().map(Vec::len).max().unwrap_or(0);
     let several = (clusters.len() > 1).then_some(widest);
     let node = use_node_ref();
-    // Where they do not all fit, the newest entries are in sight.
+    // If the table overflows, keep the newest entries in view.
     let end = use_mut_ref(|| End::new(Grows::Right));
     let onscroll = watch_end(&node, &end);
     use_effect_with((), {
@@ -74,7 +74,7 @@ pub(crate) fn Matrix(props: &Props) -> Html {
 /// The newest indexes of a cluster's logs, oldest first.
 fn columns(cluster: &Cluster) -> Vec<u64> {
     let cells = cluster.members.iter().flat_map(|m| m.cells.iter());
-    // Put in place one by one: a sort takes 4 KB, and a set more.
+    // Insert in order by hand: a sort adds 4 KB of wasm, and a set even more.
     let mut all: Vec<u64> = Vec::new();
     for index in cells.map(|c| c.index) {
         let place = all.partition_point(|other| *other < index);
@@ -85,8 +85,8 @@ fn columns(cluster: &Cluster) -> Vec<u64> {
     all.split_off(all.len().saturating_sub(COLUMNS))
 }
 
-/// The logs of one cluster: indexes of different clusters have nothing in common. `several` is the
-/// width of the widest where there is more than one.
+/// The logs of one cluster; indexes of different clusters are unrelated. If there are several
+/// clusters, `several` is the column count of the widest table.
 fn table(
     cluster: &Cluster,
     columns: &[u64],
@@ -135,7 +135,7 @@ fn table(
     }
 }
 
-/// How many of these columns have only what the cluster wrote as it started.
+/// The number of leading columns that hold only bootstrap entries.
 fn set_up(cluster: &Cluster, columns: &[u64]) -> usize {
     let cells = || cluster.members.iter().flat_map(|m| m.cells.iter());
     let is_early = |index: &&u64| {
@@ -143,7 +143,7 @@ fn set_up(cluster: &Cluster, columns: &[u64]) -> usize {
         there.all(|cell| SET_UP.iter().any(|label| cell.label.starts_with(label)))
     };
     let count = columns.iter().take_while(is_early).count();
-    // Where there is nothing else, there is nothing to make room for.
+    // Do not collapse them if they are the only entries.
     if count < SET_UP_LEAST || count == columns.len() { 0 } else { count }
 }
 
@@ -223,7 +223,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_start_wrote_is_folded_once_there_is_more() {
+    fn bootstrap_entries_collapse_once_other_entries_follow() {
         let cells = |labels: &[&str]| {
             let cell = |(at, label): (usize, &&str)| LogCell {
                 index: at as u64 + 1,

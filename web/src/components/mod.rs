@@ -1,7 +1,7 @@
-//! What is on the page, one component a file.
+//! The page's Yew components, one per file.
 //!
-//! yew#4092: a conditional child always sits in an element of its own, lists are keyed, and no
-//! component renders zero nodes.
+//! To work around yew#4092, every conditional child is wrapped in an element, lists are keyed, and
+//! no component renders zero nodes.
 
 pub(crate) mod app;
 mod banner;
@@ -55,8 +55,8 @@ use frame::Action;
 use std::rc::Rc;
 use yew::{Callback, Html, html};
 
-/// The session, as a property. Two handles are equal when they are the same session in the same language:
-/// who has one is drawn anew when the language changes.
+/// The session as a prop. Handles are equal if session and language match, so a component that
+/// holds one re-renders when the language changes.
 #[derive(Clone)]
 pub(crate) struct LabHandle(pub Rc<Lab>, Language);
 
@@ -67,7 +67,7 @@ impl PartialEq for LabHandle {
 }
 
 impl LabHandle {
-    /// In the language of this moment.
+    /// A handle with the current language.
     pub(crate) fn new(lab: &Rc<Lab>) -> LabHandle {
         LabHandle(Rc::clone(lab), present())
     }
@@ -87,7 +87,7 @@ impl LabHandle {
     }
 }
 
-/// A command line whose options do not break at their hyphens: people copy what they see.
+/// Renders a command line without line breaks at the hyphens of flags, since users retype it.
 pub(crate) fn words(line: &str) -> Html {
     if !line.contains('-') || line.contains('\n') {
         return html! { line.to_owned() };

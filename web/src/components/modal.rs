@@ -35,7 +35,8 @@ pub(crate) fn Modal(props: &Props) -> Html {
         <dialog
             ref={dialog}
             aria-label={props.title.clone()}
-            // Told a moment after it closed, when another one may be open: only news counts.
+            // `close` fires late, when another dialog may be open, so listen only while this one
+            // is.
             onclose={props.open.then(|| props.lab.on(close.clone()))}
         >
             <div class="title-row">

@@ -1,4 +1,4 @@
-//! The release of today, offered in one line where nobody has named or chosen one.
+//! A banner that offers the current etcd release if neither the URL nor the user chose one.
 
 use super::LabHandle;
 use super::goals::does;
@@ -10,7 +10,7 @@ use yew::prelude::*;
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     pub(crate) lab: LabHandle,
-    /// The release that runs.
+    /// The running release.
     pub(crate) profile: String,
     pub(crate) hidden: bool,
 }

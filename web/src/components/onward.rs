@@ -1,5 +1,5 @@
-//! Where the lesson is, for a small screen that shows the cluster: the step in one line, and the way on once it
-//! is done.
+//! A one-line lesson status for small screens while they show the cluster: the current step, and a
+//! button to continue once it is passed.
 
 use super::LabHandle;
 use super::goals::does;

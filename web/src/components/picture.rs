@@ -1,4 +1,4 @@
-//! The cluster, as SVG, with its text twin.
+//! The cluster diagram as SVG, with a text alternative for screen readers.
 
 use super::LabHandle;
 use super::shapes::shapes;
@@ -16,9 +16,9 @@ use yew::prelude::*;
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     pub(crate) lab: LabHandle,
-    /// What is drawn: it may be a moment of a story.
+    /// The frame to draw. During a replay it is a past one.
     pub(crate) frame: Rc<Frame>,
-    /// How things are; attributes and words say this.
+    /// The current frame, used for attributes and the text alternative.
     pub(crate) present: Rc<Frame>,
     pub(crate) started: bool,
     pub(crate) selected: Option<String>,
@@ -59,7 +59,7 @@ pub(crate) fn Picture(props: &Props) -> Html {
     }
 }
 
-/// The second channel of a term beside its colour: stripes whose angle follows the term.
+/// Stripes whose angle depends on the term, so that colour is not the only cue.
 fn stripes(pattern: u64) -> Html {
     html! {
         <pattern
@@ -111,7 +111,7 @@ fn group(group: &Group, props: &Props) -> Html {
         Sign::Link { from, to, cut } => {
             let (a, b) = (from.clone(), to.clone());
             let press = press(&props.lab, move |lab, shift| press_link(lab, &a, &b, shift));
-            // Both lanes can be clicked; one of them is enough in the order of focus.
+            // Both directions are clickable, but only one is in the tab order.
             let tabindex = if from < to { "0" } else { "-1" };
             html! {
                 <g
@@ -193,9 +193,9 @@ fn press_link(lab: &LabHandle, from: &str, to: &str, one_way: bool) {
     }
 }
 
-/// Cuts a link that works; heals one that is cut, in both directions.
+/// Cuts a working link, or heals a cut one in both directions.
 ///
-/// There is one command that heals, and it heals all, so the other cuts are made again after it.
+/// `lab heal` heals every link, so the other cuts are reapplied afterwards.
 pub(crate) fn link_actions(frame: &Frame, from: &str, to: &str, one_way: bool) -> Vec<Action> {
     let is_cut = |a: &str, b: &str| frame.links.iter().any(|l| l.cut && l.from == a && l.to == b);
     let one = |name: &str| vec![name.to_string()];
@@ -219,7 +219,7 @@ pub(crate) fn link_actions(frame: &Frame, from: &str, to: &str, one_way: bool) -
     actions
 }
 
-/// The same in words. It is read on request; what changes is announced elsewhere.
+/// The diagram's text alternative. It is read on request; changes are announced elsewhere.
 fn twin(props: &Props) -> Html {
     let lines = match props.started {
         true => draw::words::twin(&props.present, &present()),
@@ -232,7 +232,7 @@ fn twin(props: &Props) -> Html {
     }
 }
 
-/// Tells the state how large the picture's pane is, now and whenever that changes.
+/// Reports the size of the diagram's pane to the state, initially and on every resize.
 fn observe_size(pane: NodeRef, lab: LabHandle) -> impl FnOnce() + 'static {
     let element = pane.cast::<Element>();
     let measured = element.clone();
@@ -274,7 +274,7 @@ mod tests {
     }
 
     #[test]
-    fn a_press_on_a_link_cuts_it_or_heals_it_alone() {
+    fn clicking_a_link_cuts_or_heals_only_that_link() {
         assert_eq!(commands(&[], false), ["lab cut 'm1|m2'"]);
         assert_eq!(commands(&[], true), ["lab cut 'm1>m2'"]);
         assert_eq!(commands(&[("m1", "m2"), ("m2", "m1")], false), ["lab heal"]);

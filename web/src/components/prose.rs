@@ -1,4 +1,4 @@
-//! The words of a lesson: paragraphs, lists, commands that can be copied or run.
+//! Renders lesson text: paragraphs, lists, and commands that can be copied or run.
 
 use super::{LabHandle, words as whole_words};
 use crate::language::say;
@@ -53,7 +53,7 @@ fn command(lab: &LabHandle, at: usize, lines: &[String]) -> Html {
     }
 }
 
-/// Without a secure address there is no clipboard; the text can still be selected.
+/// An insecure context has no clipboard API; the text can still be selected.
 fn copy(text: &str) -> Option<()> {
     let navigator = web_sys::window()?.navigator();
     let clipboard = Reflect::get(&navigator, &"clipboard".into()).ok()?;

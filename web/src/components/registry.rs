@@ -1,4 +1,4 @@
-//! Kubernetes' `/registry`: three views of the same writes, and one write with its way and its value.
+//! The panel for Kubernetes' `/registry`: write log, treemap, caller graph and value inspector.
 
 use super::LabHandle;
 use super::talk;
@@ -12,19 +12,19 @@ use gloo::timers::callback::Interval;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// How often it looks whether something is to be asked, in wall milliseconds.
+/// The polling interval, in wall-clock milliseconds.
 const LOOK_MS: u32 = 250;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     pub(crate) lab: LabHandle,
-    /// The session's number: another one has another registry.
+    /// The session number. A new session resets the registry state.
     pub(crate) session: u64,
-    /// It is on the stage. Out of sight nothing is asked.
+    /// Whether the panel is visible. It only polls while it is.
     pub(crate) open: bool,
 }
 
-/// What a press does, for the views.
+/// The handle through which the views change the registry state.
 #[derive(Clone)]
 pub(super) struct Desk {
     pub(super) lab: LabHandle,
@@ -51,7 +51,7 @@ impl Desk {
         (self.redraw)();
     }
 
-    /// Asks what is to be asked.
+    /// Sends the next query, if one is due.
     fn look(&self) {
         let lab = &self.lab.0;
         let call = lab.last_call() + 1;
@@ -77,7 +77,7 @@ pub(crate) fn RegistryPanel(props: &Props) -> Html {
         move |_| {
             let heard = desk.clone();
             desk.lab.0.listen_beside(Rc::new(move |message| {
-                // Nobody draws while the state is borrowed.
+                // The borrow must end before the redraw.
                 if heard.registry.borrow_mut().hear(message) {
                     heard.look();
                     (heard.redraw)();
@@ -114,7 +114,7 @@ pub(crate) fn RegistryPanel(props: &Props) -> Html {
     }
 }
 
-/// What stands on the stage, and how.
+/// The toolbar that selects the view in the main pane.
 fn bar(state: &Registry, desk: &Desk, is_open: bool) -> Html {
     let view = |(text, (testid, view)): (&'static str, (&'static str, Option<View>))| {
         let is_shown = is_open == view.is_some() && view.is_none_or(|view| view == state.view);
@@ -171,17 +171,17 @@ fn bar(state: &Registry, desk: &Desk, is_open: bool) -> Html {
     }
 }
 
-/// How wide drawings are: as their pane on a small screen, where words would get too small.
+/// The width of the drawings. Small screens use their own width, to keep the text legible.
 pub(super) fn width() -> f64 {
     let window = web_sys::window().and_then(|window| window.inner_width().ok()?.as_f64());
     (window.unwrap_or(WIDTH) - 24.0).clamp(300.0, WIDTH)
 }
 
 const WIDTH: f64 = 720.0;
-/// Of the map, by its width.
+/// The treemap's height as a fraction of its width.
 const HEIGHT_PART: f64 = 0.55;
 
-/// What takes the room.
+/// The treemap of storage use.
 fn room(state: &Registry) -> Html {
     let (keys, bytes) =
         state.shares.iter().fold((0, 0), |sum, it| (sum.0 + it.keys, sum.1 + it.bytes));

@@ -1,4 +1,4 @@
-//! What a scene is about, above the page until its reader has done with it.
+//! A scene's description, shown at the top of the page until the user closes it.
 
 use super::LabHandle;
 use super::door::{about, words};
@@ -13,7 +13,7 @@ use yew::prelude::*;
 pub(crate) struct Props {
     pub(crate) lab: LabHandle,
     pub(crate) scene: Option<Rc<Scene>>,
-    /// Something else has the attention.
+    /// Hidden while the user is busy with something else.
     pub(crate) hidden: bool,
 }
 

@@ -1,4 +1,5 @@
-//! A scene's shapes as SVG elements. Only attributes and classes: the policy allows no styles.
+//! Renders the shapes of `draw` as SVG, using only attributes and classes: the CSP forbids inline
+//! styles.
 
 use draw::{Item, Shape, num};
 use yew::prelude::*;
@@ -10,7 +11,7 @@ pub(crate) fn shapes(items: &[Item]) -> Html {
 
 fn shape(index: usize, item: &Item) -> Html {
     let class = item.class.clone();
-    // Different elements never share a key, so none is changed into another.
+    // Keys differ by shape, so Yew never patches one kind of element into another.
     match &item.shape {
         Shape::Circle { cx, cy, r } => html! {
             <circle key={format!("c{index}")} {class} cx={num(*cx)} cy={num(*cy)} r={num(*r)} />

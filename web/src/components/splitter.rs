@@ -1,5 +1,5 @@
-//! A line between two panes that can be moved: by pointer, or by arrow keys while it has the focus. A double
-//! click puts it back. The sizes are remembered in this browser.
+//! A splitter between two panes, moved by dragging or with the arrow keys. A double click resets
+//! it. The sizes are saved in the browser.
 
 use super::LabHandle;
 use crate::language::say;
@@ -10,10 +10,10 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
-/// Percent that one press of an arrow key moves a line.
+/// The distance that an arrow key moves a splitter, in percent.
 const STEP: i32 = 2;
 
-/// Which line.
+/// Identifies a splitter.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Edge {
     Lesson,
@@ -38,7 +38,7 @@ impl Edge {
         }
     }
 
-    /// The sizes with this line at another place; no pane vanishes.
+    /// The pane sizes with this splitter at `percent`, clamped so that no pane disappears.
     fn moved(self, panes: Panes, percent: i32) -> Panes {
         let (least, most) = match self {
             Edge::Lesson => (18, 45),
@@ -82,7 +82,7 @@ pub(crate) fn Splitter(props: &Props) -> Html {
             let percent = (event.buttons() == 1).then(|| under(edge, &event, panes)).flatten();
             if let Some(percent) = percent {
                 let (lab, settings) = place(percent);
-                // Kept when the line is let go.
+                // Saved when the drag ends.
                 lab.0.dispatch(Event::Settings(settings));
             }
         })
@@ -107,7 +107,7 @@ pub(crate) fn Splitter(props: &Props) -> Html {
             _ => return,
         };
         event.prevent_default();
-        // Not from what is drawn: keys may come faster than drawings.
+        // Read the state, not the props: key presses may outpace rendering.
         let value = edge.of(&pressed.0.state().settings.panes);
         let (lab, settings) = place(i32::from(value) + by);
         lab.0.change_settings(settings);
@@ -137,7 +137,7 @@ pub(crate) fn Splitter(props: &Props) -> Html {
     }
 }
 
-/// Where the pointer is, in percent of what the line divides.
+/// The pointer position, in percent of the area that the splitter divides.
 fn under(edge: Edge, event: &PointerEvent, panes: Panes) -> Option<i32> {
     let main = event.target_dyn_into::<Element>()?.closest("main").ok()??;
     let whole = main.get_bounding_client_rect();
@@ -152,7 +152,7 @@ fn under(edge: Edge, event: &PointerEvent, panes: Panes) -> Option<i32> {
     Some((part * 100.0).round() as i32)
 }
 
-/// Tells the style sheet how the page is divided. The policy forbids styles in the document, not by script.
+/// Sets the pane sizes as CSS variables. The CSP forbids inline styles but allows the CSSOM.
 pub(super) fn divide(main: &NodeRef, panes: Panes) {
     let Some(main) = main.cast::<HtmlElement>() else { return };
     for (name, percent) in
@@ -168,7 +168,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn no_line_can_be_moved_so_far_that_a_pane_vanishes() {
+    fn splitters_are_clamped_so_that_no_pane_disappears() {
         let panes = Panes::default();
         assert_eq!(Edge::Lesson.moved(panes, -40).lesson, 18);
         assert_eq!(Edge::Stage.moved(panes, 400).stage, 75);

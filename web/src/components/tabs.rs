@@ -1,5 +1,5 @@
-//! What stands beside the stage, one thing at a time: members, their log, keys, events; and what a small screen
-//! shows, chosen at its lower edge.
+//! The tab bar of the side pane (members, log, keys, events), and the bottom navigation on small
+//! screens.
 
 use super::LabHandle;
 use crate::language::say;
@@ -8,7 +8,7 @@ use crate::panes::{Pane, Tab};
 use crate::state::Event;
 use yew::prelude::*;
 
-/// The choice above a tab's content.
+/// The tab bar of the side pane.
 pub(super) fn choice(lab: &LabHandle, shown: Tab) -> Html {
     let button = |tab: Tab| {
         html! {
@@ -29,7 +29,7 @@ pub(super) fn choice(lab: &LabHandle, shown: Tab) -> Html {
     }
 }
 
-/// What a small screen shows, to choose at its lower edge.
+/// The bottom navigation that selects the pane on a small screen.
 pub(super) fn edge(lab: &LabHandle, shown: Pane, learning: &Learning) -> Html {
     let is_passed = learning.lesson.is_some() && learning.shown().phase == Phase::Passed;
     let button = |pane: Pane| {

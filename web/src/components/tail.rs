@@ -1,5 +1,5 @@
-//! What is read at its end: lists that grow below, tables that grow to the right. The end stays in sight
-//! until the reader scrolls back, and again once he is back there.
+//! Auto-scrolling for lists that grow downwards and tables that grow to the right. It stops when
+//! the user scrolls back and resumes when they return to the end.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -8,10 +8,10 @@ use wasm_bindgen::closure::Closure;
 use web_sys::{Element, ResizeObserver};
 use yew::prelude::*;
 
-/// Closer to its end than this counts as there, in px.
+/// Within this distance, the view counts as being at the end.
 const NEAR_PX: i32 = 24;
 
-/// Where it grows.
+/// The direction of growth.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Grows {
     Down,
@@ -21,7 +21,7 @@ pub(crate) enum Grows {
 pub(crate) struct End {
     grows: Grows,
     followed: bool,
-    /// Where it stood when it was last looked at, in px.
+    /// The last observed scroll position, in px.
     at: i32,
 }
 
@@ -30,7 +30,7 @@ impl End {
         End { grows, followed: true, at: 0 }
     }
 
-    /// Shows the end, if the reader was there.
+    /// Scrolls to the end, unless the user has scrolled back.
     pub(crate) fn show(&mut self, node: &NodeRef) {
         if let (true, Some(element)) = (self.followed, node.cast::<Element>()) {
             match self.grows {
@@ -41,7 +41,7 @@ impl End {
         }
     }
 
-    /// How far it is scrolled, and how far it is from there to its end.
+    /// The scroll position and the remaining distance to the end.
     fn place(&self, element: &Element) -> (i32, i32) {
         let (at, whole, seen) = match self.grows {
             Grows::Down => (element.scroll_top(), element.scroll_height(), element.client_height()),
@@ -50,15 +50,16 @@ impl End {
         (at, whole - seen - at)
     }
 
-    /// Only what moved back was scrolled back: what stands before its end without that has grown since,
-    /// for what comes into sight gets its true size late.
+    /// Only a decreasing position counts as scrolling back. Any other gap to the end is growth,
+    /// since content gets its real size only when it comes into view.
     fn scrolled(&mut self, node: &NodeRef) {
         let Some(element) = node.cast::<Element>() else { return };
         let (at, left) = self.place(&element);
         let is_back = at < self.at;
         self.followed = left < NEAR_PX || (self.followed && !is_back);
         self.at = at;
-        // Only then may the browser hold on to what he reads, while older rows go.
+        // Allow scroll anchoring only while scrolled back, to keep the position as old rows are
+        // dropped.
         let _ = element.toggle_attribute_with_force("data-scrolled-back", !self.followed);
         if !is_back && left > 0 {
             self.show(node);
@@ -66,7 +67,7 @@ impl End {
     }
 }
 
-/// Shows the end too whenever the element gets another size. To be called in an effect; returns its end.
+/// Also follows the end when the element is resized. Call it in an effect; returns the cleanup.
 pub(crate) fn stay_at_end_of(node: NodeRef, end: Rc<RefCell<End>>) -> impl FnOnce() + 'static {
     let element = node.cast::<Element>();
     let resized = Closure::<dyn FnMut()>::new(move || end.borrow_mut().show(&node));
@@ -82,7 +83,7 @@ pub(crate) fn stay_at_end_of(node: NodeRef, end: Rc<RefCell<End>>) -> impl FnOnc
     }
 }
 
-/// Notices when the reader leaves the end, and comes back to it.
+/// A scroll handler that tracks whether the user is at the end.
 pub(crate) fn watch_end(node: &NodeRef, end: &Rc<RefCell<End>>) -> Callback<Event> {
     let (node, end) = (node.clone(), Rc::clone(end));
     Callback::from(move |_| end.borrow_mut().scrolled(&node))

@@ -1,4 +1,4 @@
-//! Who talks to whom, and why somebody has no line to etcd.
+//! The caller graph: which components call the API server, and why they do not connect to etcd.
 
 use super::goals::with_code;
 use super::registry::{Desk, width};

@@ -1,4 +1,4 @@
-//! The time line: who led in which term, and what people did, from the start to now.
+//! The timeline: the leader of each term and the user's actions, since the session started.
 
 use crate::language::fill;
 use crate::tape::Tape;
@@ -6,10 +6,10 @@ use draw::{num, texts};
 use frame::{LogKind, Micros};
 use yew::prelude::*;
 
-/// The drawing is this wide in its own units, as its view box says; the page stretches it.
+/// The width of the SVG view box. The page stretches it to fit.
 const WIDTH: f64 = 1000.0;
 
-/// Draws the tape up to `now`.
+/// Draws the timeline up to `now`.
 pub(crate) fn tape(tape: &Tape, now: Micros) -> Html {
     let whole = now.max(1_000_000) as f64;
     let x = |at: Micros| at.min(now) as f64 / whole * WIDTH;

@@ -1,4 +1,4 @@
-//! Hold, play, step, speed, and the time line.
+//! The time controls: pause, play, step, speed and the timeline.
 
 use super::LabHandle;
 use super::tape::tape;

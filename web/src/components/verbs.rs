@@ -1,4 +1,4 @@
-//! What can be done to the cluster with one press: to the member that is selected, else to the whole.
+//! Action buttons for the selected member or, without a selection, for the whole cluster.
 
 use super::LabHandle;
 use super::goals::does;
@@ -17,9 +17,9 @@ pub(crate) struct Props {
     pub(crate) lab: LabHandle,
     pub(crate) frame: Rc<Frame>,
     pub(crate) selected: Option<String>,
-    /// Something was told that can be told again.
+    /// A replay is available.
     pub(crate) has_story: bool,
-    /// What comes next, where somebody presents.
+    /// The next step in presenter mode.
     pub(crate) next: Option<Next>,
 }
 
@@ -105,7 +105,7 @@ fn press(
     }
 }
 
-/// The leader with as many others as leave a majority on the other side.
+/// A partition that puts the leader in the largest possible minority.
 fn split(frame: &Frame, leader: &str) -> Option<Action> {
     let names: Vec<String> = frame.members.iter().map(|m| m.name.clone()).collect();
     let minority = names.len().checked_sub(1)? / 2;
@@ -144,7 +144,7 @@ fn of_member(member: &MemberView, props: &Props) -> Html {
     }
 }
 
-/// What applies to a member in that state.
+/// The actions available in the member's current state.
 fn kinds(member: &MemberView) -> &'static [Kind] {
     match member.status {
         Status::Running => &[Kind::Stop, Kind::Kill, Kind::Pause, Kind::Trap],
@@ -154,7 +154,7 @@ fn kinds(member: &MemberView) -> &'static [Kind] {
     }
 }
 
-/// A button for a member. Those of the selected one have an id of their own.
+/// A button for a member action. The selected member's buttons get a test id.
 fn verb(kind: Kind, member: &MemberView, lab: &LabHandle, testid: Option<&str>) -> Html {
     let (text, title) = texts(match kind {
         Kind::Stop => ("Stop {0}", "SIGTERM: a leader hands over first (s)"),
@@ -199,7 +199,7 @@ fn heal(props: &Props) -> Html {
     }
 }
 
-/// What of the messages is drawn.
+/// Toggles for the kinds of message that the diagram shows.
 pub(super) fn seen(
     lab: &LabHandle,
     (heartbeats, keepalives): (bool, bool),
@@ -238,7 +238,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_split_leaves_the_leader_with_the_fewer() {
+    fn a_partition_leaves_the_leader_in_the_minority() {
         let command = |count: u32, leader: &str| {
             let action = split(&draw::placeholder(count), leader);
             action.map(|action| action.as_command()).unwrap_or_default()

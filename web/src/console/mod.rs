@@ -1,4 +1,4 @@
-//! The console's memory: blocks of command and output. Pure.
+//! The console's state: blocks of command and output. Pure.
 
 mod output;
 mod strip;
@@ -11,11 +11,11 @@ use frame::After;
 use output::Output;
 use std::rc::Rc;
 
-/// One command and what came of it.
+/// One command and its result.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Block {
     pub(crate) id: u64,
-    /// The calls that fill it: one, and one more for each line that continues it.
+    /// The block's calls: the first line's, and one for each continuation line.
     pub(crate) calls: Vec<u64>,
     pub(crate) prompt: String,
     pub(crate) line: String,
@@ -24,26 +24,26 @@ pub(crate) struct Block {
     pub(crate) output: Output,
     /// The exit status, once it ended.
     pub(crate) code: Option<i32>,
-    /// How things stood then; none for what is no command of a host.
+    /// The cluster state when the command ended; `None` if it was not a shell command.
     pub(crate) after: Option<After>,
-    /// What a teacher says of it.
+    /// Tips about the command.
     pub(crate) hints: Vec<String>,
-    /// A click's echo, not a typed line.
+    /// The block echoes a click rather than a typed line.
     pub(crate) echo: bool,
-    /// How often the same echo came in a row.
+    /// How many times in a row the same echo occurred.
     pub(crate) times: u32,
 }
 
-/// Most bytes of output in one block; the newest lines stay.
+/// The output limit of one block, in bytes. The newest lines are kept.
 pub(crate) const BLOCK_MAX: usize = 8 * 1024 * 1024;
-/// Most blocks, and most bytes of output in all of them.
+/// Limits on the number of blocks and on their total output, in bytes.
 pub(crate) const BLOCKS_MAX: usize = 300;
 pub(crate) const TOTAL_MAX: usize = 12 * 1024 * 1024;
-/// Most hints to one command, and most bytes of each.
+/// Limits on the number of tips per command and on the bytes of each.
 const HINTS_MAX: usize = 4;
 const HINT_MAX: usize = 1000;
 
-/// Blocks are shared: a frame that changes one leaves the others as they are.
+/// Blocks are reference-counted, so changing one does not copy the others.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Console {
     pub(crate) blocks: Vec<Rc<Block>>,
@@ -55,8 +55,8 @@ pub(crate) struct Console {
 }
 
 impl Console {
-    /// Takes a line in that was typed, pasted or sent by the page API: in a block of its own, or as
-    /// the continuation of an unfinished one.
+    /// Adds a line that was typed, pasted or sent by the page API, as a new block or as the
+    /// continuation of an unfinished one.
     pub(crate) fn open(&mut self, call: u64, prompt: String, line: String) {
         let continued = self.continues.take();
         if let Some(block) = continued.and_then(|first| self.block_mut(first)) {
@@ -67,7 +67,7 @@ impl Console {
         self.push(Block { calls: vec![call], prompt, line, times: 1, ..Block::default() });
     }
 
-    /// Opens a block for a click. The same quiet echo in a row is counted, not repeated.
+    /// Opens a block for a click. Repeats of an echo without output only increase its count.
     pub(crate) fn echo(&mut self, call: u64, prompt: String, line: String) {
         if let Some(last) = self.blocks.last_mut() {
             let quiet = last.output.is_empty() && last.code.is_none_or(|c| c == 0);
@@ -83,7 +83,7 @@ impl Console {
         self.push(Block { calls, prompt, line, echo: true, times: 1, ..Block::default() });
     }
 
-    /// Ctrl-C: shown in the command that runs, or else on a line of its own.
+    /// Shows Ctrl-C in the running command's block, or else in a new block.
     pub(crate) fn interrupted(&mut self, prompt: String, typed: &str) {
         let text = format!("{typed}^C");
         self.continues = None;
@@ -111,7 +111,7 @@ impl Console {
         self.shrink();
     }
 
-    /// The line of this call is unfinished. A line that was sent before this was known continues it.
+    /// Marks this call's line as unfinished. A line that was already sent after it continues it.
     pub(crate) fn unfinished(&mut self, call: u64) {
         let Some(at) = self.position(call) else { return };
         let next = self.blocks.iter().skip(at + 1).position(|b| b.code.is_none() && !b.echo);
@@ -128,12 +128,12 @@ impl Console {
         }
     }
 
-    /// The line of this call was input of the command of `by`: it shows there. True: it was a secret,
-    /// and does not show.
+    /// Moves this call's line into the block of `by`, whose command read it as input. A password is
+    /// not shown.
     pub(crate) fn taken(&mut self, call: u64, by: u64) {
         let Some(at) = self.position(call) else { return };
         if self.position(by).is_none() || self.blocks[at].calls.contains(&by) {
-            // Nobody is known to have read it; it is done with all the same.
+            // The reader is unknown, so just mark the call as finished.
             return self.done(call, 0, None);
         }
         let gone = self.blocks.remove(at);
@@ -160,7 +160,7 @@ impl Console {
         }
     }
 
-    /// Removes what has ended. What continues an unfinished line stays with it.
+    /// Removes finished blocks. An unfinished line keeps its continuation lines.
     pub(crate) fn clear(&mut self) {
         self.blocks.retain(|b| b.code.is_none());
     }
@@ -181,7 +181,7 @@ impl Console {
         running.is_some_and(|block| block.output.asks_for_secret())
     }
 
-    /// All calls that fill the same block.
+    /// All calls of the same block.
     pub(crate) fn siblings(&self, call: u64) -> Vec<u64> {
         self.position(call).map_or_else(Vec::new, |at| self.blocks[at].calls.clone())
     }
@@ -210,7 +210,7 @@ impl Console {
     }
 }
 
-/// What a screen reader should hear of a finished block: all of a short one, the gist of a long.
+/// The screen reader text for a finished block: short output in full, long output summarised.
 pub(crate) fn spoken(block: &Block) -> String {
     let lines = block.output.line_count();
     let code = block.code.unwrap_or(0);

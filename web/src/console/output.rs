@@ -1,14 +1,14 @@
-//! What a command printed, in pieces that never change once they are full.
+//! A command's output, stored in pieces that are immutable once full.
 //!
-//! A drawing then touches only the newest piece, however long the output is, and pieces out of
-//! sight need no layout. A piece of whole lines has one height, since only short texts are ever wrapped.
+//! A render therefore touches only the newest piece, and off-screen pieces need no layout. Full
+//! pieces of whole lines all have the same height, since only short output is wrapped.
 
 use std::rc::Rc;
 
 /// Lines and bytes at which a piece is full.
 const PIECE_LINES: usize = 200;
 const PIECE_BYTES: usize = 32 * 1024;
-/// Lines and bytes up to which output can be a text, such as an error with its advice.
+/// Limits up to which output may count as prose, such as an error message with advice.
 const TEXT_LINES: usize = 12;
 const TEXT_BYTES: usize = 4_000;
 
@@ -28,17 +28,17 @@ pub(crate) struct Piece {
     pub(crate) text: String,
     /// Line breaks in it.
     pub(crate) breaks: usize,
-    /// It begins where a line begins.
+    /// The piece starts at the beginning of a line.
     pub(crate) at_start: bool,
 }
 
 impl Piece {
-    /// A full piece of whole lines: its height is known without looking.
+    /// Whether this is a full piece of whole lines, whose height is known without layout.
     pub(crate) fn is_even(&self) -> bool {
         self.at_start && self.breaks == PIECE_LINES && self.text.ends_with('\n')
     }
 
-    /// How much more of this text belongs into it, in bytes.
+    /// How many bytes of `text` still fit into this piece.
     fn room_for(&self, text: &str) -> usize {
         let lines = PIECE_LINES.saturating_sub(self.breaks);
         let bytes = PIECE_BYTES.saturating_sub(self.text.len());
@@ -59,7 +59,7 @@ pub(crate) struct Output {
     pub(crate) breaks: usize,
     /// Lines that were dropped from the beginning.
     pub(crate) dropped_lines: usize,
-    /// A carriage return came last.
+    /// The last character was a carriage return.
     returned: bool,
     next_id: u64,
 }
@@ -69,8 +69,8 @@ impl Output {
         self.bytes == 0
     }
 
-    /// Adds text; beyond `bytes_max` the oldest pieces go. What is printed after a carriage return
-    /// takes the place of its line, as progress bars want it.
+    /// Appends text, dropping the oldest pieces beyond `bytes_max`. Text after a carriage return
+    /// replaces the current line, as progress bars expect.
     pub(crate) fn push(&mut self, kind: Kind, text: &str, bytes_max: usize) {
         if kind == Kind::Typed {
             return self.add(kind, text, bytes_max);
@@ -87,7 +87,7 @@ impl Output {
         }
     }
 
-    /// Takes the unfinished line away, as far as the newest piece holds it.
+    /// Erases the part of the current line that is in the newest piece.
     fn erase_line(&mut self) {
         let newest = self.pieces.last_mut().filter(|piece| piece.kind == Kind::Printed);
         let Some(piece) = newest else { return };
@@ -129,21 +129,21 @@ impl Output {
         self.pieces.push(Rc::new(piece));
     }
 
-    /// Takes over what another one holds.
+    /// Appends another output.
     pub(crate) fn append(&mut self, other: &Output, bytes_max: usize) {
         for piece in &other.pieces {
             self.push(piece.kind, &piece.text, bytes_max);
         }
     }
 
-    /// All that is kept, as one text.
+    /// The retained output as one string.
     pub(crate) fn text(&self) -> String {
         let mut text = String::with_capacity(self.bytes);
         self.pieces.iter().for_each(|piece| text.push_str(&piece.text));
         text
     }
 
-    /// Sentences that may go on in the next row, and no columns that would fall apart by it.
+    /// Whether the output is short prose without columns, and so can be wrapped.
     pub(crate) fn is_text(&self) -> bool {
         let has_columns = |line: &str| {
             let line = line.trim();
@@ -154,20 +154,20 @@ impl Output {
             && !self.pieces.iter().any(|piece| piece.text.lines().any(has_columns))
     }
 
-    /// The first lines, at most that many and 200 bytes of each.
+    /// The first `count` lines, each clipped to 200 bytes.
     pub(crate) fn first_lines(&self, count: usize) -> String {
         let Some(first) = self.pieces.first() else { return String::new() };
         let lines = first.text.lines().take(count);
         lines.map(|line| format!("{}\n", draw::words::clip(line, 200))).collect()
     }
 
-    /// Lines, a last one without a break included.
+    /// The number of lines, including an unterminated last one.
     pub(crate) fn line_count(&self) -> usize {
         let open = self.pieces.last().is_some_and(|piece| !piece.text.ends_with('\n'));
         self.breaks + usize::from(open)
     }
 
-    /// The last line asks for something that nobody should read on the screen.
+    /// Whether the last line is a password prompt.
     pub(crate) fn asks_for_secret(&self) -> bool {
         let Some(last) = self.pieces.last().filter(|piece| piece.kind == Kind::Printed) else {
             return false;
@@ -219,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn the_oldest_lines_go_and_are_counted() {
+    fn the_oldest_lines_are_dropped_and_counted() {
         let mut output = Output::default();
         for n in 0..1000 {
             output.push(Kind::Printed, &format!("{n:0>99}\n"), 60_000);
@@ -232,7 +232,7 @@ mod tests {
     }
 
     #[test]
-    fn input_stands_in_its_place_among_the_output() {
+    fn input_is_interleaved_with_output() {
         let output = output(&[
             (Kind::Printed, "Name: "),
             (Kind::Typed, "alice\n"),
@@ -244,7 +244,7 @@ mod tests {
     }
 
     #[test]
-    fn a_carriage_return_begins_the_line_anew() {
+    fn a_carriage_return_overwrites_the_line() {
         for (text, shown) in [
             ("a\n 1 / 60\r 2 / 60\r 3 / 60\nPASS\n", "a\n 3 / 60\nPASS\n"),
             ("one\r\ntwo\r\n", "one\ntwo\n"),
@@ -259,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn what_has_columns_is_no_text() {
+    fn output_with_columns_is_not_wrapped() {
         for (text, is_text) in [
             ("Error from server (NotFound): pods \"a\" not found\n", true),
             ("data:\n  color: blue\n", true),
@@ -274,7 +274,7 @@ mod tests {
     }
 
     #[test]
-    fn a_password_prompt_is_known_by_its_words() {
+    fn password_prompts_are_recognised() {
         for (text, secret) in [
             ("Password of root: ", true),
             ("Type password of x again for confirmation: ", true),

@@ -1,14 +1,14 @@
-//! The slim strip below a finished command: how it went, and how things stood.
+//! The summary strip below a finished command: its outcome and the cluster state at that time.
 
 use super::Block;
 use crate::language::fill;
 use draw::words::{span, time};
 use frame::Outcome;
 
-/// One fact of the strip: its class, its words.
+/// One item of the strip: its CSS class and its text.
 pub(crate) type Fact = (&'static str, String);
 
-/// Calls that change nothing: nobody needs to wonder whether they took effect.
+/// Calls that do not modify the store, so a failure is never marked "outcome unknown".
 const READS: [&str; 12] = [
     "Range",
     "Watch",
@@ -24,7 +24,7 @@ const READS: [&str; 12] = [
     "Leader",
 ];
 
-/// Empty where there is no strip: the command runs, or it is a click's echo.
+/// The strip's items. Empty for a running command or a click's echo.
 pub(crate) fn strip(block: &Block) -> Vec<Fact> {
     let (Some(code), Some(after), false) = (block.code, &block.after, block.echo) else {
         return Vec::new();
@@ -67,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn it_tells_how_the_command_went() {
+    fn the_strip_reports_the_outcome_of_the_command() {
         let call = |outcome| CallView {
             method: "Put".into(),
             endpoint: "127.0.0.1:2379".into(),

@@ -1,4 +1,4 @@
-//! Blocks as messages come in.
+//! Tests of how messages update the console's blocks.
 
 use super::*;
 
@@ -11,7 +11,7 @@ fn lines(console: &Console) -> Vec<&str> {
 }
 
 #[test]
-fn old_output_goes_before_new() {
+fn old_output_is_dropped_first() {
     let mut console = Console::default();
     open(&mut console, 1, "cat big");
     console.output(1, &"\u{e9}\n".repeat(BLOCK_MAX));
@@ -53,7 +53,7 @@ fn output_finds_its_command_while_others_wait() {
 }
 
 #[test]
-fn an_unfinished_line_goes_on_in_its_block() {
+fn an_unfinished_line_continues_in_its_block() {
     let mut console = Console::default();
     open(&mut console, 1, "for k in a b; do");
     console.unfinished(1);
@@ -75,7 +75,7 @@ fn an_unfinished_line_goes_on_in_its_block() {
 }
 
 #[test]
-fn lines_that_were_sent_early_continue_all_the_same() {
+fn lines_sent_early_still_continue_an_unfinished_line() {
     let mut console = Console::default();
     open(&mut console, 1, "echo 'one");
     console.echo(2, "$ ".into(), "lab heal".into());
@@ -84,7 +84,7 @@ fn lines_that_were_sent_early_continue_all_the_same() {
     console.unfinished(1);
     assert_eq!(lines(&console), ["echo 'one", "lab heal", "echo next"]);
     assert_eq!(console.blocks[0].more, ["two'"]);
-    // Whoever of the calls the shell names, the block is meant.
+    // Any call of the block identifies it.
     console.output(1, "one\ntwo\n");
     console.done(1, 0, None);
     assert_eq!(console.blocks[0].code, Some(0));
@@ -92,7 +92,7 @@ fn lines_that_were_sent_early_continue_all_the_same() {
 }
 
 #[test]
-fn an_interrupted_line_is_continued_by_nothing() {
+fn an_interrupted_line_is_not_continued() {
     let mut console = Console::default();
     open(&mut console, 1, "echo 'one");
     console.unfinished(1);
@@ -132,7 +132,7 @@ fn a_password_does_not_show() {
 }
 
 #[test]
-fn input_of_an_unknown_command_ends_without_a_trace_elsewhere() {
+fn input_read_by_an_unknown_command_just_finishes() {
     let mut console = Console::default();
     open(&mut console, 2, "hello");
     console.taken(2, 0);
@@ -155,7 +155,7 @@ fn hints_are_bounded_and_apart_from_the_output() {
 }
 
 #[test]
-fn what_is_spoken_of_a_long_block_is_short() {
+fn screen_readers_get_a_summary_of_long_output() {
     let mut console = Console::default();
     open(&mut console, 1, "seq");
     console.output(1, &"line\n".repeat(10_000));

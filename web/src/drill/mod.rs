@@ -1,4 +1,4 @@
-//! What the drill panel knows: the drill, how far it is, and the learner's own results. Pure.
+//! The drill panel's state: the current drill, its goals and the learner's results. Pure.
 
 mod run;
 
@@ -18,22 +18,22 @@ pub(crate) struct Drilling {
     pub(crate) hinted: bool,
     /// The solution is shown.
     pub(crate) solved: bool,
-    /// Commands that ended since it began.
+    /// The number of commands that have finished since the drill began.
     pub(crate) tries: u32,
-    /// The session on the page is the drill's own.
+    /// The active session belongs to the drill.
     pub(crate) has_session: bool,
-    /// The outcome has been written down.
+    /// The outcome has been recorded.
     recorded: bool,
-    /// 2 or 3; 0 for both.
+    /// The etcd API version to practise: 2 or 3, or 0 for both.
     pub(crate) api: u8,
     pub(crate) progress: Progress,
-    /// Id and title of what is to be repeated.
+    /// The id and title of each drill to repeat.
     pub(crate) repeat: Vec<(String, String)>,
-    /// Calls that are open: for a drill, for what runs before it, for a judgement. 0 for none.
+    /// Ids of the pending calls for a drill, its setup and a goal check. 0 means none.
     asked: u64,
     setup: u64,
     judging: u64,
-    /// Virtual time of the last judgement.
+    /// The virtual time of the last goal check.
     judged_us: u64,
 }
 
@@ -42,7 +42,7 @@ pub(crate) enum Phase {
     /// No drill is under way.
     #[default]
     Idle,
-    /// A drill was asked for, or its session starts.
+    /// A drill has been requested, or its session is starting.
     Preparing,
     Open,
     Passed,
@@ -50,7 +50,7 @@ pub(crate) enum Phase {
 }
 
 impl Drilling {
-    /// A drill is to be done, whose session starts now.
+    /// The state for a drill whose session is starting.
     fn begin(&self, drill: Drill) -> Drilling {
         Drilling {
             open: true,
@@ -64,7 +64,7 @@ impl Drilling {
         }
     }
 
-    /// Without a drill.
+    /// The state after leaving the drill.
     fn left(&self) -> Drilling {
         Drilling {
             open: self.open,
@@ -75,7 +75,7 @@ impl Drilling {
         }
     }
 
-    /// Takes a judgement; true when the drill is passed by it.
+    /// Applies the result of a goal check. Returns true if this check passes the drill.
     fn judged(&mut self, goals: Vec<GoalView>) -> bool {
         let passes = !goals.is_empty() && goals.iter().all(|goal| goal.met);
         self.goals = goals;
@@ -86,7 +86,7 @@ impl Drilling {
         is_new
     }
 
-    /// Writes down how it ended, once.
+    /// Records the outcome, at most once.
     fn record(&mut self, outcome: DrillOutcome, day: u32) -> bool {
         let Some(drill) = self.drill.as_ref().filter(|_| !self.recorded) else { return false };
         self.recorded = true;
@@ -94,13 +94,13 @@ impl Drilling {
         true
     }
 
-    /// The solution may be looked at once something was tried.
+    /// The solution is available after one attempt or the hint.
     pub(crate) fn may_see_solution(&self) -> bool {
         self.phase == Phase::Open && (self.tries > 0 || self.hinted) && !self.solved
     }
 }
 
-/// Most results that are kept.
+/// The maximum number of stored results.
 const RESULTS_MAX: usize = 400;
 
 /// The learner's own results, oldest first, each with its day (counted from 1970).
@@ -134,7 +134,7 @@ impl Progress {
         results.take_while(|(_, result)| result.outcome == DrillOutcome::Clean).count()
     }
 
-    /// One line a result.
+    /// Serialises the results, one per line.
     fn to_text(&self) -> String {
         let line = |(day, result): &(u32, DrillResult)| {
             let sign = match result.outcome {
@@ -147,7 +147,7 @@ impl Progress {
         self.results.iter().map(line).collect()
     }
 
-    /// Reads what [`Progress::to_text`] wrote; lines that are none are left out.
+    /// Parses the output of [`Progress::to_text`], skipping invalid lines.
     fn parse(text: &str) -> Progress {
         let mut progress = Progress::default();
         for line in text.lines() {
@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn it_passes_once_and_counts_once() {
+    fn a_drill_passes_once_and_is_recorded_once() {
         let mut drilling = opened();
         assert!(!drilling.judged(vec![goal(true), goal(false)]));
         assert!(!drilling.judged(Vec::new()));
@@ -207,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn results_come_back_as_they_were_and_are_bounded() {
+    fn results_round_trip_and_are_bounded() {
         let mut progress = Progress::default();
         for number in 0..RESULTS_MAX as u32 + 10 {
             let outcomes = [DrillOutcome::Clean, DrillOutcome::Hinted, DrillOutcome::Failed];

@@ -1,5 +1,5 @@
-//! Drills on the page: each runs in a session of its own, and is judged after each command and once in
-//! a second of virtual time.
+//! Runs drills. Each has a separate session, and its goals are checked after every command and once
+//! per second of virtual time.
 
 use super::{Drilling, Phase, Progress};
 use crate::heard::{Heard, JUDGE_US};
@@ -17,11 +17,11 @@ use frame::{
 use std::rc::Rc;
 
 const PROGRESS: &str = "etcd-lab.drills";
-/// Seeds of drills are short enough to be read out.
+/// Keeps drill seeds short enough to read aloud.
 const SEEDS: f64 = 1_000_000.0;
 
 impl Lab {
-    /// Reads what earlier visits left, and begins with the drill that the address names.
+    /// Loads the stored results and starts the drill named in the URL, if any.
     pub(crate) fn drill_from_address(self: &Rc<Self>) {
         let progress = settings::read(PROGRESS).map(|text| Progress::parse(&text));
         self.drilling(|drilling| drilling.progress = progress.unwrap_or_default());
@@ -34,7 +34,7 @@ impl Lab {
         }
     }
 
-    /// Opens the panel. Only its own button ends a drill.
+    /// Opens the panel. It does not toggle: only the panel's own button ends a drill.
     pub(crate) fn drill_open(self: &Rc<Self>) {
         self.dispatch(Event::Show(Pane::Console));
         if self.state().drill.open {
@@ -44,7 +44,7 @@ impl Lab {
         self.ask_drill(|wish| DrillAsk::Repeat { wish });
     }
 
-    /// The drill that the learner's results ask for.
+    /// Starts the next drill, chosen from the learner's results.
     pub(crate) fn drill_next(self: &Rc<Self>) {
         let seed = seed();
         self.drilling(|drilling| drilling.phase = Phase::Preparing);
@@ -78,18 +78,18 @@ impl Lab {
         self.drill_next();
     }
 
-    /// The same drill from its beginning, with the same values.
+    /// Restarts the drill with the same values.
     pub(crate) fn drill_reset(self: &Rc<Self>) {
         let drill = self.state().drill.drill.clone();
         if let Some(drill) = drill {
             let recorded = self.state().drill.recorded;
             self.begin_drill((*drill).clone());
-            // A second go does not wash the first one away.
+            // A retry does not replace the outcome of the first attempt.
             self.drilling(|drilling| drilling.recorded = recorded);
         }
     }
 
-    /// Back to the first session, which is as it was.
+    /// Leaves the drill and resumes the suspended session.
     pub(crate) fn drill_leave(self: &Rc<Self>) {
         let had_session = self.state().drill.has_session;
         self.drilling(|drilling| *drilling = Drilling { open: false, ..drilling.left() });
@@ -103,7 +103,7 @@ impl Lab {
         self.ask_drill(|wish| DrillAsk::Repeat { wish });
     }
 
-    /// Asks the console of the session on the page.
+    /// Sends a drill request to the active session's console.
     fn ask_drill(self: &Rc<Self>, ask: impl FnOnce(DrillWish) -> DrillAsk) {
         let is_over = self.state().fatal.is_some() && self.state().drill.has_session;
         if is_over {
@@ -129,7 +129,7 @@ impl Lab {
             quota_backend_bytes: drill.quota_backend_bytes,
             ..SessionOptions::default()
         };
-        // What comes next is typed.
+        // The learner's next step is to type a command.
         keys::focus_console(self);
         let params = {
             let state = self.state();
@@ -149,7 +149,7 @@ impl Lab {
         }
     }
 
-    /// Goes on with what a message means.
+    /// Advances the drill in response to a message from the lab.
     pub(crate) fn drill_hears(self: &Rc<Self>, heard: &Heard) {
         let drilling = Rc::clone(&self.state().drill);
         match heard {
@@ -187,7 +187,7 @@ impl Lab {
         match reply {
             Ok(reply) => {
                 let DrillReply { drill, repeat, total } = *reply;
-                // A named drill says nothing of what to repeat.
+                // The reply for a named drill has no list of drills to repeat.
                 if total > 0 {
                     self.drilling(|drilling| drilling.repeat = repeat);
                 }
@@ -204,7 +204,7 @@ impl Lab {
         }
     }
 
-    /// Runs what a drill needs before it begins, at full speed and unseen.
+    /// Runs the drill's setup at full speed, without showing it.
     fn prepare(self: &Rc<Self>, drilling: &Drilling) {
         let Some(drill) = &drilling.drill else { return };
         self.quietly(Action::Speed { value: Speed::Max });
@@ -213,7 +213,7 @@ impl Lab {
         self.send(&ToLab::Exec { call, host: HOST.into(), line: drill.setup.clone() });
     }
 
-    /// An action that no console shows.
+    /// Performs an action without echoing it in the console.
     pub(crate) fn quietly(self: &Rc<Self>, action: Action) {
         self.send(&ToLab::Act { call: self.next_call(), action });
     }
@@ -261,7 +261,7 @@ impl Lab {
     }
 }
 
-/// Days since 1970 where the learner is.
+/// Days since 1970 in the local time zone.
 pub(crate) fn today() -> u32 {
     let now = js_sys::Date::new_0();
     let local_ms = now.get_time() - now.get_timezone_offset() * 60_000.0;

@@ -1,9 +1,9 @@
-//! The key panel, without its drawing: what is asked of the lab, when, and what has come back.
+//! The key panel's state: which queries to send to the lab, when to send them, and their results.
 //!
-//! Only rows in sight are asked for, and only while the panel is shown and the revision of the member that
-//! answers has changed, at most four times a second. What the tree shows is grouped where the keys are,
-//! with a count for each prefix. A look is no input: the panel changes no run. All this is loaded before
-//! the first leader is there, so it does with few kinds of lists and no maps.
+//! Only visible rows are queried, and only while the panel is shown. Changes to the store cause at
+//! most four queries a second. The lab groups the keys for the tree and counts each prefix. Queries
+//! are not simulation inputs, so the panel never affects a run. This code loads before the first
+//! leader is elected, so it uses few collection types and no maps, to stay small.
 
 mod registry;
 mod rows;
@@ -19,27 +19,27 @@ pub(crate) use text::{line, shown, shown_key};
 use frame::{Frame, LookRange, Looked, MemberView, PairView, PairsView, Role, Status};
 use std::rc::Rc;
 
-/// Of a value in a row so many bytes are fetched, and among a key's details.
+/// The number of value bytes fetched for a row, and for a key's details.
 const ROW_VALUE_BYTES: u32 = 160;
 const DETAIL_VALUE_BYTES: u32 = 16 * 1024;
-/// Rows below one prefix of the tree; what is more can be seen in order of keys.
+/// The maximum rows under one prefix in the tree. The sorted view shows the rest.
 const TREE_ROWS_MAX: u32 = 200;
 /// Prefixes that can be open at once.
 const OPEN_MAX: usize = 64;
-/// Rows in order of keys are fetched in steps of so many.
+/// The page size of the sorted view, in rows.
 const PAGE: usize = 50;
-/// A change of the store is looked at after at least so many milliseconds.
+/// The minimum interval between queries caused by changes to the store.
 const PAUSE_MS: f64 = 250.0;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Keyspace {
-    /// The panel stands in place of the members.
+    /// The keys tab is selected.
     pub(crate) is_shown: bool,
-    /// In order of keys, not as a tree.
+    /// Show a sorted list instead of a tree.
     pub(crate) is_sorted: bool,
-    /// Only keys that begin so.
+    /// Show only keys with this prefix.
     pub(crate) prefix: String,
-    /// A lesson's step has set the prefix, and takes it away again.
+    /// A lesson step set the prefix, and it is cleared when the step ends.
     is_lent: bool,
     open: Vec<Vec<u8>>,
     pub(crate) sight: Sight,
@@ -48,14 +48,14 @@ pub(crate) struct Keyspace {
     /// The key whose details are shown.
     pub(crate) detail: Option<Vec<u8>>,
     pub(crate) seen: Option<Rc<Seen>>,
-    /// No member runs that could be asked.
+    /// No member is running, so none can be queried.
     pub(crate) nobody: bool,
-    /// The newest question, and whether its answer is still to come.
+    /// The latest query, and whether its response is pending.
     asked: Option<Rc<Asked>>,
     is_waiting: bool,
 }
 
-/// Which rows are in sight.
+/// The range of visible rows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Sight {
     pub(crate) first: usize,
@@ -64,24 +64,24 @@ pub(crate) struct Sight {
     pub(crate) row_px: i32,
 }
 
-/// What the newest answers have shown.
+/// The results of the latest queries.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Seen {
-    /// The prefix that `rows` are of, and whether they are in order of keys.
+    /// The prefix that `rows` were fetched for, and whether they are for the sorted view.
     pub(crate) of: (String, bool),
-    /// Name of the member that was looked at, and whether it led.
+    /// The name of the member that was read, and whether it was the leader.
     pub(crate) member: String,
     pub(crate) is_leader: bool,
     pub(crate) revision: i64,
     pub(crate) key_count: u64,
-    /// The same without a prefix.
+    /// The key count without the prefix filter.
     pub(crate) all_count: u64,
-    /// Rows in all.
+    /// The total number of rows.
     pub(crate) row_count: usize,
-    /// Place of the first of `rows` among all.
+    /// The index of `rows[0]` among all rows.
     pub(crate) from: usize,
     pub(crate) rows: Vec<Row>,
-    /// None where the key is gone.
+    /// The selected key; `None` if it no longer exists.
     pub(crate) detail: Option<PairView>,
 }
 
@@ -93,17 +93,17 @@ struct Asked {
     at_ms: f64,
 }
 
-/// What of a frame tells that the keys may be others: who would be asked, and its revision.
+/// The id and revision of the member to query. While they are unchanged, so are the keys.
 #[derive(Debug, PartialEq, Eq)]
 struct Mark(u64, i64);
 
-/// What can change the panel.
+/// An event that changes the panel.
 #[derive(Clone, Debug)]
 pub(crate) enum KeysEvent {
     Shown(bool),
     Sorted(bool),
     Prefix(String),
-    /// The prefix that a lesson's step is about; none once that is over.
+    /// Sets the prefix for a lesson step, or clears it with `None` when the step ends.
     Lent(Option<String>),
     /// Opens or closes a prefix of the tree.
     Toggle(Vec<u8>),
@@ -112,17 +112,17 @@ pub(crate) enum KeysEvent {
     Detail(Option<Vec<u8>>),
 }
 
-/// When the lab is to be asked.
+/// When the next query is due.
 #[derive(Debug, PartialEq)]
 pub(crate) enum Due {
     Not,
-    /// In so many milliseconds, if it is still wanted then.
+    /// Check again after this many milliseconds.
     Later(u32),
     Now(Vec<LookRange>),
 }
 
 impl Keyspace {
-    /// The same panel over another session: nothing of it has been seen.
+    /// The same panel settings for a new session, without the results.
     pub(crate) fn anew(&self) -> Keyspace {
         Keyspace { seen: None, asked: None, is_waiting: false, detail: None, ..self.clone() }
     }
@@ -153,13 +153,13 @@ impl Keyspace {
         self.restart();
     }
 
-    /// Other rows; the old ones stay until those have come.
+    /// Resets the position for a new set of rows. The old rows stay until the new ones arrive.
     fn restart(&mut self) {
         (self.sight.first, self.active, self.detail) = (0, 0, None);
         self.unmark();
     }
 
-    /// A row that comes back into sight must not flash again.
+    /// Clears the highlights, so that a row does not flash again when it scrolls back into view.
     fn unmark(&mut self) {
         if let Some(seen) =
             self.seen.as_mut().filter(|seen| seen.rows.iter().any(|row| row.flash > 0))
@@ -183,7 +183,7 @@ impl Keyspace {
         self.open.iter().any(|open| open == prefix)
     }
 
-    /// True until what is shown is what was asked for last.
+    /// True until the results match the current query.
     pub(crate) fn is_behind(&self) -> bool {
         match &self.asked {
             Some(asked) => self.is_waiting || asked.question != self.question(),
@@ -191,7 +191,7 @@ impl Keyspace {
         }
     }
 
-    /// What is to be asked now, if anything. `now_ms` is wall time.
+    /// Decides whether a query is due. `now_ms` is wall time.
     pub(crate) fn due(&self, frame: &Frame, now_ms: f64) -> Due {
         if !self.is_shown || self.is_waiting {
             return Due::Not;
@@ -211,7 +211,7 @@ impl Keyspace {
         }
     }
 
-    /// The question went out.
+    /// Records that a query was sent.
     pub(crate) fn asks(&mut self, call: u64, question: Vec<LookRange>, frame: &Frame, at_ms: f64) {
         self.asked = Some(Rc::new(Asked { call, question, mark: mark(frame), at_ms }));
         self.is_waiting = true;
@@ -227,7 +227,7 @@ impl Keyspace {
         };
         let prefix = self.prefix.as_bytes();
         if let Some(key) = &self.detail {
-            // A key comes before all that begin with it.
+            // A key sorts first among the keys that have it as a prefix.
             let first = range(key, 0, 1, DETAIL_VALUE_BYTES);
             return vec![LookRange { as_tree: false, ..first }];
         }
@@ -245,7 +245,7 @@ impl Keyspace {
         ranges
     }
 
-    /// An answer has come.
+    /// Handles a query response.
     pub(crate) fn hear(&mut self, call: u64, looked: Option<&Looked>, frame: &Frame) {
         let Some(asked) = self.asked.clone().filter(|asked| asked.call == call) else { return };
         self.is_waiting = false;
@@ -256,7 +256,7 @@ impl Keyspace {
             return;
         };
         if kind(&asked.question) != kind(&self.question()) {
-            // Somebody went elsewhere meanwhile; the answer to that follows.
+            // The user has switched views meanwhile; a new query follows.
             return;
         }
         let before = self.seen.take().unwrap_or_default();
@@ -269,7 +269,7 @@ impl Keyspace {
         } else {
             seen.take(&asked.question, &looked.ranges, first);
             seen.all_count = member.map_or(0, |member| member.keys).max(seen.key_count);
-            // At the first answer nothing is known to be new.
+            // Highlight nothing in the first response.
             let since = if before.revision == 0 { i64::MAX } else { before.revision };
             seen.revision = looked.revision;
             rows::flash(&before.rows, &mut seen.rows, since);
@@ -303,13 +303,13 @@ impl Seen {
         };
     }
 
-    /// The row at a place among all, if it has been seen.
+    /// The row at this overall index, if it has been fetched.
     pub(crate) fn row(&self, place: usize) -> Option<&Row> {
         self.rows.get(place.checked_sub(self.from)?)
     }
 }
 
-/// What tells questions apart that show different things.
+/// Identifies the view that a query is for.
 fn kind(question: &[LookRange]) -> Option<(&[u8], bool, bool)> {
     question.first().map(|look| (look.key.as_slice(), look.as_tree, look.limit == 1))
 }

@@ -1,4 +1,4 @@
-//! What Kubernetes keeps under which prefix: only those whose name does not say it.
+//! Notes on the Kubernetes key prefixes whose names do not explain their content.
 
 use draw::registry::ROOT;
 use draw::texts;
@@ -31,7 +31,7 @@ const NOTES: [(&str, &str); 19] = [
     ("services/specs/", texts("the services themselves")),
 ];
 
-/// What is special about a prefix or a key.
+/// The note for a prefix or key, if it has one.
 pub(crate) fn note(key: &[u8]) -> Option<&'static str> {
     let key = std::str::from_utf8(key).ok()?;
     if key == "compact_rev_key" {

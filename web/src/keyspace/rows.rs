@@ -1,5 +1,5 @@
-//! Rows of the key panel: the open part of a tree, one row below the other, or keys in order; which
-//! were written just now; and where the row went that somebody is on.
+//! The key panel's rows: flattens the tree or sorted list, highlights recent writes, and tracks the
+//! active row across updates.
 
 use super::Seen;
 use frame::{LookRange, PairView, PairsView};
@@ -8,32 +8,33 @@ use std::rc::Rc;
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Row {
     pub(crate) kind: Kind,
-    /// From 1 in a tree.
+    /// The depth in the tree, from 1.
     pub(crate) level: usize,
     pub(crate) pair: Rc<PairView>,
-    /// So much of the key is left out of what the row is called.
+    /// The number of leading key bytes omitted from the row's label.
     pub(crate) named_from: usize,
-    /// 1 and 2 by turns with each write that was seen; 0 before the first.
+    /// Alternates between 1 and 2 with each observed write; 0 before the first.
     pub(crate) flash: u8,
 }
 
-/// In the order of rows that have the same bytes as their key.
+/// Rows with equal keys sort in the order of these variants.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Kind {
     Prefix,
     Key,
-    /// Rows below this prefix that are not in the tree.
+    /// A placeholder for the rows under this prefix that exceed the tree's limit.
     More,
 }
 
 impl Row {
-    /// What tells rows apart; in the order of rows, but for what is more than a tree shows.
+    /// The row's identity. Rows are sorted by it, except for `More` rows.
     fn id(&self) -> (&[u8], Kind) {
         (&self.pair.key, self.kind)
     }
 }
 
-/// Adds the rows of one range. Each open prefix is longer than the one above it, so this ends.
+/// Adds the rows of one range. The recursion ends because each open prefix is longer than its
+/// parent.
 pub(super) fn add(
     rows: &mut Vec<Row>,
     question: &[LookRange],
@@ -60,14 +61,14 @@ pub(super) fn add(
     }
 }
 
-/// Where the names of the keys of a range begin: after the last `/` that all of them have. It may
-/// end within a name; then the whole name counts.
+/// The offset at which row labels start: after the last `/` of the prefix. If the prefix ends
+/// within a path segment, the whole segment is shown.
 pub(super) fn named_from(range: &LookRange) -> usize {
     range.key.iter().rposition(|byte| *byte == b'/').map_or(0, |at| at + 1)
 }
 
-/// Marks what was written after revision `since`, and keeps the marks of what was not. Both lists are
-/// in order.
+/// Highlights the rows written after revision `since` and keeps the highlights of the others. Both
+/// lists must be sorted.
 pub(super) fn flash(before: &[Row], rows: &mut [Row], since: i64) {
     let mut before = before.iter().filter(|row| row.kind != Kind::More).peekable();
     for row in rows.iter_mut().filter(|row| row.kind != Kind::More) {
@@ -83,7 +84,7 @@ pub(super) fn flash(before: &[Row], rows: &mut [Row], since: i64) {
     }
 }
 
-/// Where the row at `place` is now, among what can be seen.
+/// The new index of the row that was at `place`, or `place` if it is no longer among the rows.
 pub(super) fn moved(place: usize, before: &Seen, now: &Seen) -> usize {
     let at =
         before.row(place).and_then(|row| now.rows.iter().position(|other| other.id() == row.id()));

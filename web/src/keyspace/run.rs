@@ -1,4 +1,4 @@
-//! The key panel on the page: what is sent, and how it is opened.
+//! Opens the key panel and sends its queries.
 
 use super::{Due, KeysEvent};
 use crate::lab::Lab;
@@ -8,26 +8,25 @@ use frame::{Look, ToLab};
 use gloo::timers::callback::Timeout;
 use std::rc::Rc;
 
-/// Below one of these the page shows one pane at a time, as its style sheet has it.
+/// Below either size the page shows one pane at a time. These must match the style sheet.
 const NARROW_PX: f64 = 820.0;
 const LOW_PX: f64 = 599.0;
 
 impl Lab {
-    /// Opens the keys' tab, at the keys that begin with `prefix`. On a small screen it is not brought to the
-    /// front.
+    /// Opens the keys tab, filtered by `prefix`. It does not switch panes on a small screen.
     pub(crate) fn keys_show(self: &Rc<Self>, prefix: &str) {
         self.dispatch(Event::Tab(Tab::Keys));
         self.dispatch(Event::Keys(KeysEvent::Lent(Some(prefix.into()))));
     }
 
-    /// Members or keys, whichever is not there now; on a small screen, to the front.
+    /// Toggles between the members and keys tabs, and shows that pane on a small screen.
     pub(crate) fn keys_toggle(self: &Rc<Self>) {
         let is_in_sight = self.state().keyspace.is_shown && self.sees_tabs();
         self.dispatch(Event::Tab(if is_in_sight { Tab::Members } else { Tab::Keys }));
         self.dispatch(Event::Show(Pane::Members));
     }
 
-    /// Asks the lab if something is to be asked. Called after each drawing, which follows each change.
+    /// Sends a query if one is due. Called after every render, and so after every state change.
     pub(crate) fn keys_ask(self: &Rc<Self>) {
         if !self.state().keyspace.is_shown || !self.sees_tabs() {
             return;

@@ -1,4 +1,4 @@
-//! The panel's state: questions, answers, rows.
+//! Tests of the key panel's queries, responses and rows.
 
 use super::*;
 
@@ -38,7 +38,7 @@ fn panel() -> Keyspace {
     keys
 }
 
-/// Asks what is due and answers with these views, at that revision.
+/// Sends the due query and answers it with these views at this revision.
 fn round(keys: &mut Keyspace, call: u64, revision: i64, views: Vec<PairsView>) -> Vec<LookRange> {
     let frame = frame("m2", revision);
     let Due::Now(question) = keys.due(&frame, call as f64 * 1000.0) else {
@@ -61,7 +61,7 @@ fn names(keys: &Keyspace) -> Vec<String> {
 }
 
 #[test]
-fn nothing_is_asked_unless_it_is_shown_and_something_has_changed() {
+fn the_panel_queries_only_when_shown_and_after_a_change() {
     let mut keys = Keyspace::default();
     assert_eq!(keys.due(&frame("m2", 1), 0.0), Due::Not);
     keys = panel();
@@ -82,7 +82,7 @@ fn nothing_is_asked_unless_it_is_shown_and_something_has_changed() {
 }
 
 #[test]
-fn one_question_waits_for_an_answer_at_a_time() {
+fn only_one_query_is_in_flight_at_a_time() {
     let mut keys = panel();
     let frame = frame("m2", 1);
     let Due::Now(question) = keys.due(&frame, 0.0) else { panic!("the first is due") };
@@ -120,7 +120,7 @@ fn open_prefixes_have_their_rows_below_them() {
 }
 
 #[test]
-fn of_many_keys_in_order_only_those_about_the_sight_are_asked_for() {
+fn the_sorted_view_queries_only_rows_near_the_viewport() {
     let mut keys = panel();
     keys.reduce(KeysEvent::Sorted(true));
     for (first, skip, limit) in [(0, 0, 200), (49, 0, 200), (100, 50, 200), (19_990, 19_900, 200)] {
@@ -137,7 +137,7 @@ fn of_many_keys_in_order_only_those_about_the_sight_are_asked_for() {
 }
 
 #[test]
-fn a_key_that_was_written_since_is_marked_once() {
+fn a_newly_written_key_is_highlighted_once() {
     let flashes = |keys: &Keyspace| {
         let seen = keys.seen.as_ref().expect("an answer has come");
         seen.rows.iter().map(|row| row.flash).collect::<Vec<_>>()
@@ -157,7 +157,7 @@ fn a_key_that_was_written_since_is_marked_once() {
 }
 
 #[test]
-fn the_row_that_the_keyboard_is_on_stays_with_its_key() {
+fn the_active_row_follows_its_key() {
     let mut keys = panel();
     round(&mut keys, 1, 2, vec![view(vec![key("b", 1), key("c", 2)], 2)]);
     keys.reduce(KeysEvent::Active(1));
@@ -168,7 +168,7 @@ fn the_row_that_the_keyboard_is_on_stays_with_its_key() {
 }
 
 #[test]
-fn details_are_of_one_key_and_tell_where_it_is_gone() {
+fn details_query_one_key_and_report_its_deletion() {
     let mut keys = panel();
     let all = || vec![view(vec![key("a", 2), key("ab", 1)], 2)];
     round(&mut keys, 1, 2, all());
@@ -186,7 +186,7 @@ fn details_are_of_one_key_and_tell_where_it_is_gone() {
 }
 
 #[test]
-fn without_members_what_was_seen_stays_and_is_not_asked_for_again() {
+fn without_members_the_rows_stay_and_are_not_queried_again() {
     let mut keys = panel();
     round(&mut keys, 1, 2, vec![view(vec![key("a", 2)], 1)]);
     let dead = Frame::default();
@@ -199,7 +199,7 @@ fn without_members_what_was_seen_stays_and_is_not_asked_for_again() {
 }
 
 #[test]
-fn over_another_session_the_panel_is_the_same_and_has_seen_nothing() {
+fn a_new_session_keeps_the_settings_and_drops_the_results() {
     let mut keys = panel();
     keys.reduce(KeysEvent::Sorted(true));
     keys.reduce(KeysEvent::Prefix("/a/".into()));

@@ -1,10 +1,10 @@
-//! Bytes as text: keys and values may be anything.
+//! Displays keys and values, which are arbitrary bytes, as text.
 
-/// Text as it is, and false; anything else as printable ASCII with the other bytes as `\x00`, and
-/// true. `is_cut` says that the bytes may end within a character.
+/// Returns printable UTF-8 unchanged, and anything else as ASCII with `\x00` escapes. The flag is
+/// true if it was escaped. `is_cut` means that the bytes may end inside a character.
 pub(crate) fn shown(bytes: &[u8], is_cut: bool) -> (String, bool) {
     let text = match std::str::from_utf8(bytes) {
-        // Within a character at the very end: what comes before it is text.
+        // Only the last character is incomplete, so drop it.
         Err(error) if is_cut && error.error_len().is_none() => {
             std::str::from_utf8(&bytes[..error.valid_up_to()])
         }
@@ -23,7 +23,7 @@ pub(crate) fn shown_key(key: &[u8]) -> String {
     if text.contains(['\n', '\t']) { escaped(key) } else { text }
 }
 
-/// At most `most` characters on one line, and a sign where something was left out.
+/// At most `most` characters on one line, with an ellipsis if truncated.
 pub(crate) fn line(text: &str, most: usize, is_cut: bool) -> String {
     let one = |c| match c {
         '\n' => '\u{23ce}',

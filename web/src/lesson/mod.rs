@@ -1,7 +1,7 @@
-//! What the lesson pane knows: the lesson, how far it is, what was asked and answered. Pure.
+//! The lesson pane's state: the lesson, the current step and the learner's answers. Pure.
 //!
-//! A lesson is worked through in a [`Run`]: a session, a step, and how that step stands. What "show me"
-//! plays is a run of its own, in a copy of the session; the learner's own waits meanwhile.
+//! A [`Run`] is one pass through a lesson: a session, a step and that step's status. "Show me"
+//! plays a separate run in a copy of the session, while the learner's run is suspended.
 
 mod play;
 mod player;
@@ -23,23 +23,23 @@ pub(crate) struct Learning {
     pub(crate) lesson: Option<Rc<Lesson>>,
     /// Id of a lesson that is being fetched.
     pub(crate) awaited: Option<String>,
-    /// Why a lesson could not be had.
+    /// The error if a lesson could not be loaded.
     pub(crate) failed: Option<String>,
     pub(crate) run: Run,
-    /// What is shown instead, in a session of its own.
+    /// The "show me" run, shown in place of `run` in a separate session.
     pub(crate) copy: Option<Run>,
-    /// What was chosen in the quiz, by question.
+    /// The chosen quiz answers, by question.
     pub(crate) answers: Vec<Option<u8>>,
     pub(crate) progress: Progress,
     pub(crate) keeping: Keeping,
 }
 
-/// What the browser keeps for this page from visit to visit.
+/// How long the browser keeps this page's stored data.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Keeping {
     #[default]
     All,
-    /// Safari deletes what a script wrote after seven days of use without a visit.
+    /// Safari deletes script-written storage after seven days of use without a visit.
     SevenDays,
     Nothing,
 }
@@ -58,39 +58,39 @@ pub(crate) enum Index {
 pub(crate) struct Run {
     /// Number of the session.
     session: u64,
-    /// Place of the step; after the last one come quiz and debrief.
+    /// The index of the step. The quiz and debrief follow the last one.
     pub(crate) at: usize,
     pub(crate) phase: Phase,
     pub(crate) goals: Vec<GoalView>,
     /// How many hints are shown.
     pub(crate) hints: usize,
-    /// What was predicted.
+    /// The option that the learner predicted.
     pub(crate) predicted: Option<u8>,
-    /// Something was done since the step began. Before that nobody needs to hear what is missing.
+    /// The learner has acted since the step began. Until then, reasons for unmet goals are hidden.
     pub(crate) is_tried: bool,
     /// The solution was shown.
     pub(crate) is_helped: bool,
-    /// What it set off was told again, slower.
+    /// The step's effects have been replayed in slow motion.
     pub(crate) is_retold: bool,
-    /// The solution is played for the learner.
+    /// The learner skipped the step, so its solution is played.
     pub(crate) is_skipped: bool,
-    /// Steps before this one are played, unseen.
+    /// The step to start at. Earlier steps are played invisibly.
     target: usize,
-    /// The solution of the step at `target` is played, in view.
+    /// Also play the solution of the `target` step, visibly.
     shows: bool,
     player: Player,
-    /// Time runs fast, for what is played unseen.
+    /// The simulation is sped up while steps are played invisibly.
     is_hasty: bool,
-    /// Open call for a judgement; 0 for none.
+    /// The id of the pending goal check; 0 for none.
     judging: u64,
     judged_us: u64,
-    /// When the last line that was played had ended; 0 before.
+    /// The time at which the last played line finished; 0 until then.
     played_us: u64,
 }
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) enum Phase {
-    /// Its session starts, or steps before are being played.
+    /// The session is starting, or earlier steps are being played.
     #[default]
     Preparing,
     Open,
@@ -104,7 +104,7 @@ impl Learning {
         self.copy.as_ref().unwrap_or(&self.run)
     }
 
-    /// The run as it is drawn: while steps before are played, nothing of them is seen.
+    /// The run to render. Earlier steps are hidden while they are played.
     pub(crate) fn view(&self) -> Run {
         let run = self.shown();
         match run.at < run.target {
@@ -129,7 +129,7 @@ impl Learning {
         }
     }
 
-    /// What of the picture the step is about, as words that the style sheet knows.
+    /// The parts of the page that the step highlights, as tokens for the style sheet.
     pub(crate) fn spots(&self) -> Option<String> {
         let step = self.step().filter(|_| self.open)?;
         let word = |spot: &Spot| match spot {
@@ -163,7 +163,7 @@ impl Learning {
         Some((lesson.id.clone(), step.into()))
     }
 
-    /// Back to all lessons.
+    /// Returns to the catalogue.
     fn leave(&mut self) {
         (self.lesson, self.copy, self.awaited, self.failed) = (None, None, None, None);
         self.run = Run::default();
@@ -176,22 +176,22 @@ impl Run {
         Run { session, target, shows, is_helped: shows, ..Run::default() }
     }
 
-    /// It plays by itself what somebody should not type into.
+    /// Whether lines are being entered automatically, so the user should not type.
     pub(crate) fn is_playing(&self) -> bool {
         !self.player.is_done()
     }
 
-    /// Goes to a step, as its learner meets it.
+    /// Moves to a step and resets the per-step state.
     fn go_to(&mut self, at: usize) {
         let Run { session, target, shows, is_hasty, .. } = *self;
         *self = Run { session, target, shows, is_hasty, at, ..Run::default() };
         self.is_helped = shows;
     }
 
-    /// Takes a judgement; true when the step is passed by it.
+    /// Applies the result of a goal check. Returns true if this check passes the step.
     fn judged(&mut self, goals: Vec<GoalView>) -> bool {
         let passes = !goals.is_empty() && goals.iter().all(|goal| goal.met);
-        // What was passed stays so: the next step may undo it.
+        // A passed step stays passed, even if the next step undoes its goals.
         if self.phase == Phase::Passed {
             return false;
         }
@@ -202,7 +202,7 @@ impl Run {
         passes
     }
 
-    /// How the step was done.
+    /// Whether the step was done with or without help.
     fn done(&self, step: &LessonStep) -> Done {
         match self.is_helped || self.hints >= step.hints.len() {
             true => Done::Helped,
@@ -249,7 +249,7 @@ mod tests {
     }
 
     #[test]
-    fn the_place_is_the_learners_own_also_while_something_is_shown() {
+    fn the_place_stays_at_the_learners_step_during_show_me() {
         let step = |id: &str| LessonStep { id: id.into(), ..LessonStep::default() };
         let steps = vec![step("a"), step("b")];
         let lesson = Lesson { id: "v1".into(), steps, ..Lesson::default() };

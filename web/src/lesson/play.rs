@@ -1,10 +1,10 @@
-//! Plays lines and judges steps.
+//! Plays solutions and checks the goals of steps.
 //!
-//! A step is judged after each command and once in a second of virtual time, as a drill is. To begin in
-//! the middle, after a link, a reload, "start over" or "show me", the steps before are played: their
-//! solutions are entered in a fresh session, unseen and fast, each until its goals are met. So no state is
-//! saved, and nothing that a learner did by accident is carried along. A step that is skipped, and whose
-//! solution does not pass because of what was done before, is played anew the same way.
+//! Goals are checked after every command and once per second of virtual time, as in drills. To
+//! start in the middle (after a link, a reload, "start over" or "show me"), the solutions of the
+//! earlier steps run invisibly and fast in a fresh session, each until its goals are met. So no
+//! cluster state is saved, and the learner's accidental changes do not carry over. The same happens
+//! if a skipped step's solution fails because of earlier changes.
 
 use super::run::{DRAWN_MS, catch_focus};
 use super::{Moment, Phase, Player, Run};
@@ -19,20 +19,20 @@ use frame::{Action, CTRL_C, CTRL_D, Judged, Speed, Spot, ToLab};
 use gloo::timers::callback::Timeout;
 use std::rc::Rc;
 
-/// While steps are played unseen. Not as fast as possible: time goes on between two lines, too.
+/// The speed while steps are played invisibly. It is limited, since time also passes between lines.
 const PLAYED_PPM: u64 = 20_000_000;
-/// Real time before each line that is played in view.
+/// The wall-clock delay before each visibly played line.
 const SHOW_MS: u32 = 900;
-/// A solution that has not passed so long after its last line is played in a fresh session instead.
+/// A solution that has not passed this long after its last line is rerun in a fresh session.
 const SETTLE_US: u64 = 40_000_000;
-/// What a session needs after its first leader, before lines are played.
+/// Lets the cluster settle after the first election, before any lines are played.
 const BEGIN: &str = "sleep 1";
 
 impl Lab {
-    /// Goes on with what a message means.
+    /// Advances the lesson in response to a message from the lab.
     pub(crate) fn lesson_hears(self: &Rc<Self>, heard: &Heard) {
         if matches!(heard, Heard::Ready) {
-            // After the first leader, for the invitation.
+            // The lesson invitation needs the index. Fetch it only after the first election.
             self.fetch_index();
         }
         let learning = Rc::clone(&self.state().learning);
@@ -56,7 +56,7 @@ impl Lab {
                 if run.is_playing() {
                     self.play();
                 }
-                // Where the time stands still, it may be for a moment that a goal is about.
+                // The simulation may have paused at the very moment that a goal is about.
                 let pause_us = if self.state().frame.held { 1 } else { JUDGE_US };
                 let is_due = *now_us >= run.judged_us + pause_us;
                 if run.phase == Phase::Open && run.judging == 0 && is_due {
@@ -71,7 +71,7 @@ impl Lab {
         }
     }
 
-    /// The session runs: plays what comes before the learner's step.
+    /// Once the session is ready, plays the setup and the steps before the learner's.
     pub(super) fn lesson_ready(self: &Rc<Self>) {
         let Some(lesson) = self.state().learning.lesson.clone() else { return };
         let plays = {
@@ -93,7 +93,7 @@ impl Lab {
         self.play();
     }
 
-    /// Enters the next line, if it is time for one; goes on once all lines have ended.
+    /// Enters the next line if it is due, and moves on once all lines have finished.
     pub(super) fn play(self: &Rc<Self>) {
         let moment = self.moment();
         let (mut next, mut is_quiet, mut is_over) = (None, false, false);
@@ -110,7 +110,7 @@ impl Lab {
         match next {
             Some(line) if is_quiet => self.enter(&line, true),
             Some(line) => {
-                // A line in view comes when what was before it could be read.
+                // Delay a visible line, so that the previous output can be read.
                 self.learning(|learning| learning.shown_mut().player.announced());
                 let session = self.number();
                 let lab = Rc::clone(self);
@@ -158,7 +158,7 @@ impl Lab {
         }
     }
 
-    /// All lines have ended.
+    /// Called when all lines have finished.
     fn played(self: &Rc<Self>) {
         let (phase, judging) = {
             let state = self.state();
@@ -166,14 +166,14 @@ impl Lab {
             (run.phase.clone(), run.judging)
         };
         match phase {
-            // What runs before the lesson is over.
+            // The lesson's setup has finished.
             Phase::Preparing if judging == 0 => self.lesson_go_to(0),
             Phase::Open if judging == 0 => self.ask_lesson_judge(),
             _ => {}
         }
     }
 
-    /// A solution that was played has not passed: what the learner did before stands in its way.
+    /// Restarts the session if a skipped step's solution does not pass because of earlier changes.
     fn lesson_late(self: &Rc<Self>, run: &Run, now_us: u64) {
         let is_late = run.phase == Phase::Open
             && run.is_skipped
@@ -191,9 +191,9 @@ impl Lab {
             let lesson = state.learning.lesson.as_ref();
             lesson.and_then(|lesson| lesson.steps.get(at)).map(|step| step.step.clone())
         };
-        // What the step before was about is no filter for what comes.
+        // Clear the previous step's key filter.
         self.dispatch(Event::Keys(KeysEvent::Lent(None)));
-        // The step before may have held the time: nothing that is entered would happen.
+        // The previous step may have paused the simulation, which would block all commands.
         if self.state().frame.held {
             self.quietly(Action::Play);
         }
@@ -217,13 +217,13 @@ impl Lab {
         self.tell_place();
     }
 
-    /// What was played unseen has come to the learner's step.
+    /// Restores normal speed once invisible playback reaches the learner's step.
     fn at_rest(self: &Rc<Self>) {
         let mut was_hasty = false;
         self.learning(|learning| {
             was_hasty = std::mem::take(&mut learning.shown_mut().is_hasty);
         });
-        // Else the speed is the learner's own choice.
+        // Otherwise keep the speed that the learner chose.
         if was_hasty {
             self.quietly(Action::Speed { value: Speed::default() });
         }
@@ -261,7 +261,7 @@ impl Lab {
         }
     }
 
-    /// The step stands as it begins: the learner goes on, or its solution is played.
+    /// Called once a step is set up. Hands over to the learner or plays the solution.
     fn step_begun(self: &Rc<Self>) {
         let Some(step) = self.state().learning.step().cloned() else { return };
         let (at, target, shows) = {
@@ -283,7 +283,7 @@ impl Lab {
         }
     }
 
-    /// Turns to the tab that a step or a scene is about.
+    /// Opens the tab that a step or a scene is about.
     pub(crate) fn bring_forward(self: &Rc<Self>, picture: &[Spot]) {
         self.dispatch(Event::Registry(picture.contains(&Spot::Registry)));
         if let Some(prefix) = picture.iter().find_map(prefix_of) {
@@ -331,11 +331,11 @@ fn prefix_of(spot: &Spot) -> Option<&str> {
     }
 }
 
-/// Brings what comes next into sight, once it is drawn.
+/// Scrolls the button for the next step into view once it is rendered.
 fn show_next() {
     Timeout::new(DRAWN_MS, || {
         if let Some(next) = keys::element("lesson-next") {
-            // To the bottom edge, and only where it is not in sight.
+            // `false` aligns it with the bottom edge.
             next.scroll_into_view_with_bool(false);
         }
     })

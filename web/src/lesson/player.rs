@@ -1,5 +1,5 @@
-//! Enters lines at the console as a person would: each when the one before it has ended, waits for
-//! more, or reads what is typed. The native twin, by which lessons are proven, is `lab::typing`. Pure.
+//! Enters console lines as a user would: each once the previous one has finished, needs a
+//! continuation, or reads input. Lesson tests use the native equivalent, `lab::typing`. Pure.
 
 use frame::{CTRL_C, CTRL_D, KEY_US};
 use std::collections::VecDeque;
@@ -7,24 +7,24 @@ use std::collections::VecDeque;
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Player {
     lines: VecDeque<String>,
-    /// A line was entered whose end has not been seen.
+    /// The entered line that has not finished yet.
     entered: Option<Entered>,
-    /// Its lines are no blocks of the console.
+    /// Do not show the lines in the console.
     pub(crate) is_quiet: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq)]
 struct Entered {
-    /// 0 for a key.
+    /// 0 for Ctrl-C or Ctrl-D.
     call: u64,
     at_us: u64,
-    /// What a program reads must have reached it before it can wait for more.
+    /// A reading program must have consumed this line before it gets the next.
     is_taken: bool,
     has_ended: bool,
     is_unfinished: bool,
 }
 
-/// How the console stands at a moment.
+/// A snapshot of the console's status.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Moment {
     pub(crate) now_us: u64,
@@ -41,7 +41,7 @@ impl Player {
         self.lines.is_empty() && self.entered.is_none()
     }
 
-    /// The line that can be entered now; [`Player::entered`] tells that it was.
+    /// The line to enter now, if any. Call [`Player::entered`] after entering it.
     pub(crate) fn next(&mut self, moment: Moment) -> Option<String> {
         let is_key = self.lines.front().is_some_and(|line| line == CTRL_C || line == CTRL_D);
         if self.entered.as_ref().is_some_and(|entered| entered.is_over(moment, is_key)) {
@@ -55,12 +55,12 @@ impl Player {
         self.entered = Some(Entered { call, at_us: moment.now_us, is_taken, ..Entered::default() });
     }
 
-    /// The line will be entered soon; what has not begun is not over.
+    /// Marks a line as about to be entered, so that it does not count as finished.
     pub(crate) fn announced(&mut self) {
         self.entered = Some(Entered { at_us: u64::MAX - KEY_US, ..Entered::default() });
     }
 
-    /// Some command ended.
+    /// Records that a command has finished.
     pub(crate) fn ended(&mut self) {
         if let Some(entered) = &mut self.entered {
             entered.has_ended = true;
@@ -119,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn a_program_that_reads_gets_the_next_line_once_it_has_the_last() {
+    fn a_reading_program_gets_each_line_after_consuming_the_last() {
         let mut player = player(&["txn -i", "x", "y"]);
         player.next(IDLE);
         player.entered(1, IDLE);
@@ -131,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_ends_what_goes_on_for_ever_and_unfinished_entries_go_on_at_once() {
+    fn ctrl_c_ends_endless_commands_and_continuations_follow_at_once() {
         let mut player = player(&["watch", CTRL_C, "for x in 1", "do"]);
         player.next(IDLE);
         player.entered(1, BUSY);

@@ -1,5 +1,5 @@
-//! What a learner has done, and where the last visit ended. One line each, so that people can read the
-//! file that they carry from one browser to another.
+//! A learner's completed steps and last position. The format has one record per line, so that an
+//! exported file is human-readable.
 
 use crate::language::fill;
 use frame::{LessonCard, LessonIndex};
@@ -10,12 +10,12 @@ use std::collections::BTreeMap;
 pub(crate) enum Done {
     /// The solution was played.
     Skipped,
-    /// With all of the command in the last hint, or after looking at the solution.
+    /// After the last hint, which gives the whole command, or after viewing the solution.
     Helped,
     Alone,
 }
 
-/// Longest file that is read.
+/// The maximum size of an imported file.
 const TEXT_BYTES_MAX: usize = 256 << 10;
 const HEAD: &str = "etcd-lab progress 1";
 
@@ -23,16 +23,16 @@ const HEAD: &str = "etcd-lab progress 1";
 pub(crate) struct Progress {
     /// By lesson and step.
     steps: BTreeMap<(String, String), Done>,
-    /// Right answers and questions of each lesson's quiz.
+    /// The number of correct answers and of questions in each lesson's quiz.
     quizzes: BTreeMap<String, (u8, u8)>,
     /// Lesson and step that were open last; none after leaving.
     pub(crate) place: Option<(String, String)>,
-    /// The invitation was put away.
+    /// The lesson invitation was dismissed.
     pub(crate) is_settled: bool,
 }
 
 impl Progress {
-    /// Writes a step down; a better outcome stays.
+    /// Records a step, keeping the better outcome.
     pub(crate) fn add(&mut self, lesson: &str, step: &str, done: Done) {
         let entry = self.steps.entry((lesson.into(), step.into())).or_insert(done);
         *entry = (*entry).max(done);
@@ -60,7 +60,7 @@ impl Progress {
         self.steps_of(card) == card.steps.len()
     }
 
-    /// The lesson to go on with: the one that was open, or the first that is not finished.
+    /// The lesson to continue with: the one last open, or else the first unfinished one.
     pub(crate) fn next<'i>(&self, index: &'i LessonIndex) -> Option<&'i LessonCard> {
         let open = self.place.as_ref();
         let open = index.lessons.iter().find(|card| open.is_some_and(|(id, _)| *id == card.id));
@@ -71,7 +71,7 @@ impl Progress {
         self.steps.is_empty() && self.quizzes.is_empty()
     }
 
-    /// Takes in what another browser's file says; the better outcome stays.
+    /// Merges imported progress, keeping the better outcomes.
     pub(crate) fn merge(&mut self, other: Progress) {
         for ((lesson, step), done) in other.steps {
             self.add(&lesson, &step, done);
@@ -103,10 +103,10 @@ impl Progress {
         text
     }
 
-    /// Reads what [`Progress::to_text`] wrote; lines that are none are left out.
+    /// Parses the output of [`Progress::to_text`], skipping invalid lines.
     ///
     /// # Errors
-    /// It is no such file at all.
+    /// The text is too long or lacks the progress file's header.
     pub(crate) fn parse(text: &str) -> Result<Progress, String> {
         if text.len() > TEXT_BYTES_MAX || text.lines().next().map(str::trim) != Some(HEAD) {
             return Err(fill("This is no file of etcd-lab's progress.", &[]));
@@ -143,7 +143,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_comes_back_as_it_was_and_the_better_outcome_stays() {
+    fn progress_round_trips_and_keeps_the_better_outcome() {
         let mut progress = Progress::default();
         progress.add("v1", "put", Done::Helped);
         progress.add("v1", "put", Done::Skipped);
@@ -170,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn what_comes_next_is_what_was_open_or_the_first_unfinished() {
+    fn the_next_lesson_is_the_open_one_or_the_first_unfinished() {
         let card = |id: &str| LessonCard {
             id: id.into(),
             steps: vec!["a".into()],

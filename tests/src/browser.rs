@@ -1,9 +1,9 @@
-//! A real browser on the real page: what every end-to-end test starts with.
+//! The fixture of every end-to-end test: a real browser on the built page.
 //!
-//! [`Lab::start`] serves the built page on a free port and opens a headless Chromium with a fresh
-//! profile through chromedriver. Its methods block, and panic as a failed assertion does.
-//! When a [`Lab`] is dropped, what it has started is ended, by process id.
-//! One browser runs at a time, also among test binaries, so that tests do not take each other's processor.
+//! [`Lab::start`] serves the page on a free port and opens a headless Chromium with a fresh profile
+//! through chromedriver. The methods block, and panic on failure. Dropping a [`Lab`] kills the
+//! processes it started, by process id. Only one browser runs at a time, even across test binaries,
+//! so that tests do not compete for the CPU.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -22,15 +22,15 @@ pub use crate::webdriver::{Key, TypingData};
 /// How long a command, a script or a wait may take, in wall time.
 pub const PATIENCE: Duration = Duration::from_secs(60);
 
-/// Longer than [`PATIENCE`], so that a promise that hangs is reported by its own name.
+/// Longer than [`PATIENCE`], so that a hanging promise fails with our error, which names it.
 const SCRIPT_TIMEOUT: Duration = Duration::from_secs(120);
 
 static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
 
-/// The right to run a browser: one at a time in this process, and among all that test at once.
+/// The lock that allows one browser at a time, within this process and across test processes.
 struct Turn {
     _here: MutexGuard<'static, ()>,
-    /// Locked until it is closed.
+    /// A file lock, released when the file is closed.
     _everywhere: fs::File,
 }
 
@@ -46,7 +46,8 @@ impl Turn {
     }
 }
 
-/// The folder of the built page, or `None` (with one line that says so) outside `cargo xtask test`.
+/// Returns the directory of the built page. Outside `cargo xtask test`, returns `None` and reports
+/// the test as skipped.
 pub fn dist() -> Option<PathBuf> {
     let dir = std::env::var_os(DIST_VARIABLE).map(PathBuf::from);
     match dir {
@@ -61,10 +62,10 @@ pub fn dist() -> Option<PathBuf> {
     }
 }
 
-/// Who serves the page.
+/// The server of the page.
 enum Page {
     Here(Server),
-    /// Another program, at this address.
+    /// An external program at this URL.
     There(String),
 }
 
@@ -74,8 +75,8 @@ impl Page {
     }
 }
 
-/// Pauses between looks at the page, each of which costs it milliseconds: the longer something takes, the
-/// less does it matter when it is seen.
+/// Polling back-off. Each poll costs the page milliseconds, and latency matters less in a long
+/// wait.
 #[derive(Default)]
 struct Looks(u64);
 
@@ -86,7 +87,7 @@ impl Looks {
     }
 }
 
-/// A browser, the server it talks to, and everything that must end with them.
+/// A browser, the page's server, and the resources that are released with them.
 pub struct Lab {
     web: Session,
     driver: Driver,
@@ -96,26 +97,28 @@ pub struct Lab {
 }
 
 impl Lab {
-    /// Starts server, driver and browser; `None` when there is no built page to test.
+    /// Starts the server, driver and browser. Returns `None` if there is no built page.
     ///
-    /// The browser asks for less motion: drawing the moving picture takes a small machine half of its time.
+    /// The browser prefers reduced motion, because animating the diagram takes half of a small
+    /// machine's CPU time.
     pub fn start() -> Option<Lab> {
         Some(Lab::on(dist()?))
     }
 
-    /// Like [`Lab::start`], with the picture in motion, as most people see it.
+    /// Like [`Lab::start`], but with the diagram animated, as most visitors see it.
     pub fn start_in_motion() -> Option<Lab> {
         let dist = dist()?;
         Some(Lab::with(|| Page::here(dist), Motion::Full, Bounds::Compared))
     }
 
-    /// Like [`Lab::start_in_motion`], with wasm as fast as a visitor has it; no module may trap.
+    /// Like [`Lab::start_in_motion`], but with a visitor's faster, signal-based wasm bounds checks.
+    /// No module may trap.
     pub fn start_as_visitor() -> Option<Lab> {
         let dist = dist()?;
         Some(Lab::with(|| Page::here(dist), Motion::Full, Bounds::Trapped))
     }
 
-    /// Like [`Lab::start`], on a page in this folder.
+    /// Like [`Lab::start`], for the page in this directory.
     pub fn on(dist: PathBuf) -> Lab {
         Lab::with(|| Page::here(dist), Motion::Reduced, Bounds::Compared)
     }
@@ -146,12 +149,12 @@ impl Lab {
         }
     }
 
-    /// The browser's first process, from which the others descend.
+    /// The id of the browser's root process.
     pub fn process_id(&self) -> Option<u64> {
         self.web.capabilities["goog:processID"].as_u64()
     }
 
-    /// Names of the files that the browser has asked the server for, in order.
+    /// Names of the files that the browser has requested from the server, in order.
     pub fn asked(&self) -> Vec<String> {
         let asked = match &self.page {
             Page::Here(server) => server.asked(),
@@ -175,7 +178,8 @@ impl Lab {
         );
     }
 
-    /// A console line through the page API, on the visible host: exit code and merged output.
+    /// Runs a console line on the visible host through the page API. Returns the exit code and
+    /// merged output.
     pub fn exec_api(&self, line: &str) -> (i64, String) {
         let done = self.promise("window.etcdlab.exec(args[0])", vec![json!(line)]);
         let code = done["code"].as_i64().unwrap_or_else(|| panic!("no code in {done}"));
@@ -255,7 +259,7 @@ impl Lab {
         }
     }
 
-    /// Types into whatever has the focus, as a person does. [`Key`]s may be mixed in by `+`.
+    /// Sends key presses to the focused element. [`Key`]s can be appended with `+`.
     pub fn type_keys(&self, keys: impl Into<TypingData>) {
         or_fail(self.web.press(None, &keys.into()), "type");
     }
@@ -288,14 +292,14 @@ impl Lab {
         found.as_u64().unwrap_or_else(|| panic!("{css}: {found}")) as usize
     }
 
-    /// Gives the page a viewport of that many CSS pixels, narrower than a window can be if need be.
+    /// Sets the viewport size in CSS pixels. It may be narrower than the minimum window width.
     pub fn resize(&self, width: u32, height: u32) {
         let metrics =
             json!({"width": width, "height": height, "deviceScaleFactor": 1, "mobile": false});
         self.cdp("Emulation.setDeviceMetricsOverride", metrics);
     }
 
-    /// Calls a method of the browser's own debugging protocol.
+    /// Calls a Chrome DevTools Protocol method.
     pub fn cdp(&self, method: &str, parameters: Value) -> Value {
         or_fail(
             self.web.post("/goog/cdp/execute", json!({"cmd": method, "params": parameters})),
@@ -310,7 +314,8 @@ impl Lab {
         fs::write(path, png.expect("a PNG in base64")).expect("a writable path");
     }
 
-    /// What the browser's console has said since the last call, errors and policy violations included.
+    /// Returns the browser console's messages since the last call, including errors and CSP
+    /// violations.
     pub fn log(&self) -> Vec<String> {
         let entries = or_fail(self.web.post("/se/log", json!({"type": "browser"})), "browser log");
         let line = |entry: &Value| {
@@ -321,7 +326,7 @@ impl Lab {
         entries.as_array().expect("a list").iter().map(line).collect()
     }
 
-    /// Addresses that the page has fetched from anywhere but its own server.
+    /// URLs that the page has fetched from other origins.
     pub fn foreign_requests(&self) -> Vec<String> {
         let names = self.eval("return performance.getEntries().map((entry) => entry.name)");
         let names: Vec<String> = serde_json::from_value(names).expect("a list of names");
@@ -332,7 +337,7 @@ impl Lab {
         names.into_iter().filter(foreign).collect()
     }
 
-    /// Panics when the console holds an error or a policy violation, or the page asked a stranger.
+    /// Panics if the console has an error or a CSP violation, or the page contacted another origin.
     pub fn assert_clean(&self) {
         let bad: Vec<String> = self
             .log()
@@ -345,7 +350,7 @@ impl Lab {
     }
 
     fn element(&self, css: &str) -> String {
-        // What an earlier click brings up may take the page a moment.
+        // An element opened by an earlier click may take a moment to appear.
         self.until(&format!("`{css}`"), || self.count(css) > 0);
         or_fail(self.web.find(css), css)
     }

@@ -1,4 +1,4 @@
-//! The chromedriver process, and how it is to start Chromium.
+//! The chromedriver process and the options with which it starts Chromium.
 
 use std::io::{BufRead, BufReader};
 use std::path::Path;
@@ -7,7 +7,7 @@ use std::process::{Child, Command, Stdio};
 use serde_json::{Value, json};
 use xtask::browser;
 
-/// What Chromium needs to run headless, quietly and without the network.
+/// Flags that make Chromium run headless, without background activity and without the network.
 const FLAGS: [&str; 9] = [
     "--headless",
     "--disable-gpu",
@@ -17,38 +17,38 @@ const FLAGS: [&str; 9] = [
     "--disable-component-update",
     "--disable-sync",
     "--disable-dev-shm-usage",
-    // A foreign address fails at once and shows in the console.
+    // A request to any other host fails immediately and is logged in the console.
     "--host-resolver-rules=MAP * ~NOTFOUND , EXCLUDE 127.0.0.1",
 ];
 
-/// How often chromedriver may find its port taken.
+/// Maximum number of attempts to start chromedriver when its port is taken.
 const ATTEMPTS: usize = 10;
 
-/// How the browser finds that a module reaches beyond its memory.
+/// How the browser detects an out-of-bounds memory access by a wasm module.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Bounds {
-    /// By the processor's fault, as a desktop's browser does. The headless shell then ends the whole tab, instead of
-    /// the module.
+    /// With a signal handler, as desktop browsers do. On a trap, the headless shell kills the whole
+    /// tab instead of just the module.
     Trapped,
-    /// By a comparison before each access, which is slower.
+    /// With an explicit check before each access, which is slower.
     Compared,
 }
 
-/// What the system of the person at the browser asks of pages.
+/// The user's `prefers-reduced-motion` setting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Motion {
     Full,
     Reduced,
 }
 
-/// A running chromedriver; it is ended when the value is dropped.
+/// A running chromedriver, killed on drop.
 pub(crate) struct Driver {
     child: Child,
     port: u16,
 }
 
 impl Driver {
-    /// Starts chromedriver on a port of its own choice; it makes the browser's profile below `folder`.
+    /// Starts chromedriver on an ephemeral port. It creates the browser profile under `folder`.
     pub(crate) fn start(folder: &Path) -> Driver {
         let program = browser::driver();
         let started = Driver::launch(Command::new(&program).arg("--port=0").env("TMPDIR", folder));
@@ -57,7 +57,8 @@ impl Driver {
         })
     }
 
-    /// chromedriver takes a port that is free for IPv6, and ends if somebody has the same one for IPv4.
+    /// Retries because chromedriver picks a port that is free for IPv6 and exits if it is taken for
+    /// IPv4.
     fn launch(command: &mut Command) -> Result<Driver, String> {
         for _ in 1..ATTEMPTS {
             match Driver::attempt(command) {
@@ -68,7 +69,7 @@ impl Driver {
         Driver::attempt(command)
     }
 
-    /// The error is all that it said, and how it ended.
+    /// On failure, returns the driver's output and exit status.
     fn attempt(command: &mut Command) -> Result<Driver, String> {
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null());
         let mut child = command.spawn().map_err(|error| error.to_string())?;
@@ -82,7 +83,7 @@ impl Driver {
             let end = child.wait().map_err(|error| error.to_string())?;
             return Err(format!("{said}{end}"));
         };
-        // Nobody reads on, but a full pipe would stop the driver.
+        // Drain the output, because a full pipe would block the driver.
         std::thread::spawn(move || lines.map_while(Result::ok).for_each(drop));
         Ok(Driver { child, port })
     }
@@ -91,7 +92,7 @@ impl Driver {
         format!("http://127.0.0.1:{}", self.port)
     }
 
-    /// Ends a browser that did not end when asked.
+    /// Kills a browser that did not quit on request.
     pub(crate) fn kill(&self, pid: u64) {
         let _ = Command::new("kill").args(["-9", &pid.to_string()]).status();
     }
@@ -104,10 +105,10 @@ impl Drop for Driver {
     }
 }
 
-/// The session to ask for: Chromium, and its console kept for the tests.
+/// The capabilities to request: Chromium, with console logging enabled.
 ///
-/// No profile is named: the driver makes a fresh one, and waits in vain for a headless shell that has
-/// another.
+/// No profile directory is given. The driver creates one, and hangs waiting for a headless shell
+/// that uses a different one.
 pub(crate) fn capabilities(motion: Motion, bounds: Bounds) -> Value {
     let mut args: Vec<String> = FLAGS.map(str::to_owned).to_vec();
     // Chromium refuses to start as root with its sandbox on.
@@ -132,7 +133,7 @@ pub(crate) fn capabilities(motion: Motion, bounds: Bounds) -> Value {
 mod tests {
     use super::*;
 
-    /// The address of a stand-in that ends with these words at its first starts.
+    /// Launches a fake driver whose first `failures` starts fail with `words`, and returns its URL.
     fn after(failures: usize, words: &str) -> Result<String, String> {
         let starts = std::env::temp_dir().join(format!("etcd-lab-starts-{}", std::process::id()));
         std::fs::write(&starts, "").unwrap();

@@ -1,19 +1,21 @@
-//! A page of which some files are missing for a while, as on a bad connection.
+//! A copy of the page with some files temporarily missing, to simulate a bad connection.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// A folder like another one, without some of its files; gone with the value.
+/// A copy of a directory without some of its files, deleted on drop.
 pub struct Lacking {
     pub dir: PathBuf,
     from: PathBuf,
-    /// What is missing, by name.
+    /// Names of the missing files.
     pub names: Vec<String>,
 }
 
 impl Lacking {
+    /// Copies `from`, leaving out the files whose names begin with `start`.
+    ///
     /// # Panics
-    /// When the folder cannot be copied.
+    /// If the directory cannot be copied.
     pub fn of(from: &Path, start: &str) -> Lacking {
         let copy = format!("etcd-lab-without-{start}{}", std::process::id());
         let dir = std::env::temp_dir().join(copy);
@@ -30,8 +32,10 @@ impl Lacking {
         Lacking { dir, from: from.to_owned(), names }
     }
 
+    /// Restores the missing files.
+    ///
     /// # Panics
-    /// When they are not where they were.
+    /// If the originals cannot be copied.
     pub fn give_back(&self) {
         for name in &self.names {
             fs::copy(self.from.join(name), self.dir.join(name)).expect("a copy");

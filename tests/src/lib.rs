@@ -1,4 +1,4 @@
-//! Tests across crates. This library holds what they share; the tests themselves are in `tests/tests/`.
+//! Shared helpers of the cross-crate tests in `tests/tests/`.
 
 pub mod browser;
 mod driver;

@@ -1,11 +1,11 @@
-//! Which part of a long list a test run takes in the browser, where each item takes seconds: every so
-//! many, in order. `cargo xtask soak page` takes all.
+//! Sampling of long lists in browser tests, where each item takes seconds. A normal run takes every
+//! n-th item, and `cargo xtask soak page` takes all.
 
 use std::num::NonZeroUsize;
 
 use xtask::check::ONE_OF_VARIABLE;
 
-/// One item of so many runs.
+/// Returns the sampling step: `usual`, unless the environment overrides it.
 pub fn one_of(usual: usize) -> usize {
     let number = |text: String| text.parse::<NonZeroUsize>().expect("a number above 0").get();
     std::env::var(ONE_OF_VARIABLE).map_or(usual, number)

@@ -1,10 +1,11 @@
-//! What a person does on the page and sees there: typed lines, clicks, keys; nothing through the page API.
+//! Helpers that use the page as a user does, by typing, clicking and reading the DOM, without the
+//! page API.
 
 use serde_json::{Value, json};
 
 use crate::browser::{Key, Lab, TypingData};
 
-/// Most presses of Tab that may lead from one control to another.
+/// Maximum number of Tab presses between two controls.
 const TABS_MAX: usize = 120;
 
 /// One block of the console, as it is drawn.
@@ -14,7 +15,7 @@ pub struct Block {
     pub output: String,
     /// Exit status; `None` while the command runs.
     pub status: Option<i64>,
-    /// A click's command, not a typed line.
+    /// Whether the command was echoed for a click instead of typed.
     pub echo: bool,
 }
 
@@ -40,7 +41,7 @@ pub fn blocks(lab: &Lab) -> Vec<Block> {
     blocks.as_array().expect("a list of blocks").iter().map(block).collect()
 }
 
-/// Waits for the end of the newest command, which must be this one.
+/// Waits for the newest command to finish, and asserts that it is `line`.
 pub fn answer(lab: &Lab, blocks_before: usize, line: &str) -> (i64, String) {
     let ended = || {
         let seen = blocks(lab);
@@ -52,7 +53,7 @@ pub fn answer(lab: &Lab, blocks_before: usize, line: &str) -> (i64, String) {
     (newest.status.expect("the wait has seen its end"), newest.output)
 }
 
-/// Clicks into the console's line, unless that has the focus already.
+/// Clicks the console input, unless it already has the focus.
 pub fn turn_to_the_console(lab: &Lab) {
     const INPUT: &str = "[data-testid=console-input]";
     if !has_focus(lab, INPUT) {
@@ -60,7 +61,8 @@ pub fn turn_to_the_console(lab: &Lab) {
     }
 }
 
-/// Types a line and Enter into the console, and waits for its end: exit status and output.
+/// Types a line and Enter into the console, waits for it to finish, and returns the exit status and
+/// output.
 pub fn enter(lab: &Lab, line: &str) -> (i64, String) {
     turn_to_the_console(lab);
     let before = blocks(lab).len();
@@ -68,28 +70,29 @@ pub fn enter(lab: &Lab, line: &str) -> (i64, String) {
     answer(lab, before, line)
 }
 
-/// Like [`enter`], for a line that must succeed; gives its output.
+/// Like [`enter`], but asserts success and returns only the output.
 pub fn enter_ok(lab: &Lab, line: &str) -> String {
     let (status, output) = enter(lab, line);
     assert_eq!(status, 0, "{line}: {output}");
     output
 }
 
-/// Waits until the newest block is a click's or key's echo of this command, which went well.
+/// Waits until the newest block is the echo of this command, from a click or shortcut, and has
+/// succeeded.
 pub fn wait_for_echo(lab: &Lab, command: &str) {
     lab.until(&format!("the echo of {command}"), || {
         blocks(lab).last().is_some_and(|b| b.echo && b.line == command && b.status == Some(0))
     });
 }
 
-/// Name of the member that the picture shows as leading; waits until there is one.
+/// Waits until the diagram shows a leader, and returns its name.
 pub fn leader(lab: &Lab) -> String {
     let leading = "[data-testid=member][data-role=leader][data-status=running]";
     lab.until("a leader in the picture", || lab.count(leading) == 1);
     lab.attribute(leading, "data-name").expect("a name")
 }
 
-/// Waits until the picture shows a leader that is none of these; gives its name.
+/// Waits until the diagram shows a leader other than `gone`, and returns its name.
 pub fn leader_other_than(lab: &Lab, gone: &str) -> String {
     let leading = format!(
         "[data-testid=member][data-role=leader][data-status=running]:not([data-name={gone}])"
@@ -98,25 +101,25 @@ pub fn leader_other_than(lab: &Lab, gone: &str) -> String {
     lab.attribute(&leading, "data-name").expect("a name")
 }
 
-/// Presses a sign of the picture, which may be moving to another place at that moment.
+/// Dispatches a click on a diagram element, which a real click could miss while it moves.
 pub fn press(lab: &Lab, css: &str) {
     lab.eval(&format!(
         "document.querySelector({css:?}).dispatchEvent(new MouseEvent('click', {{bubbles: true}}))"
     ));
 }
 
-/// The selector of a member in the picture.
+/// The selector of a member in the diagram.
 pub fn member(name: &str) -> String {
     format!("[data-testid=member][data-name={name}]")
 }
 
-/// Waits until the picture shows that status for a member.
+/// Waits until the diagram shows this status for a member.
 pub fn wait_for_status(lab: &Lab, name: &str, status: &str) {
     let shown = format!("{}[data-status={status}]", member(name));
     lab.until(&format!("{name} to be shown as {status}"), || lab.count(&shown) == 1);
 }
 
-/// `127.0.0.1:PORT` where that member's clients connect.
+/// The member's client endpoint, `127.0.0.1:PORT`.
 pub fn endpoint(name: &str) -> String {
     match name {
         "m1" => "127.0.0.1:2379".to_owned(),
@@ -124,7 +127,7 @@ pub fn endpoint(name: &str) -> String {
     }
 }
 
-/// A cell of the table of members: `m1 leader 2 7 ...` by row, as text.
+/// The text of the member table's cells, by row: `m1 leader 2 7 ...`.
 pub fn member_table(lab: &Lab) -> Vec<Vec<String>> {
     let rows = lab.eval(
         "return [...document.querySelectorAll('[data-testid=member-table] tbody tr')]
@@ -133,12 +136,12 @@ pub fn member_table(lab: &Lab) -> Vec<Vec<String>> {
     serde_json::from_value(rows).expect("a table of texts")
 }
 
-/// Whether what the selector finds has the focus.
+/// Whether the focused element matches the selector.
 pub fn has_focus(lab: &Lab, css: &str) -> bool {
     lab.eval(&format!("return document.activeElement.matches({})", json!(css))) == json!(true)
 }
 
-/// Presses Tab until the focus is on what the selector finds.
+/// Presses Tab until the focused element matches the selector.
 pub fn tab_to(lab: &Lab, css: &str) {
     for _ in 0..TABS_MAX {
         if has_focus(lab, css) {
@@ -149,7 +152,7 @@ pub fn tab_to(lab: &Lab, css: &str) {
     panic!("{TABS_MAX} presses of Tab do not lead to {css}");
 }
 
-/// Chooses a text file in a field for files.
+/// Selects a text file with this content in a file input.
 pub fn choose_file(lab: &Lab, css: &str, text: &str) {
     lab.until(css, || lab.count(css) == 1);
     lab.eval(&format!(

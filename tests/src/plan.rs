@@ -1,27 +1,27 @@
-//! One plan for a session, carried out natively and on the page: what is done at which virtual moment.
+//! A plan of actions at fixed virtual times, which can run natively or on the page.
 //!
-//! Both ways do the same at the same moments, so they must give the same run: the trace hash, the
-//! number of events, and what the console printed are compared.
+//! Both must produce the same run. Tests compare the trace hash, the event count and the console
+//! output.
 
 use lab::{Action, InProcess, Kind, Lab, LabEvent, SessionOptions};
 use serde_json::{Value, json};
 
 use crate::browser;
 
-/// One thing to do. Only [`Step::Run`] lets time pass.
+/// One step of a plan. Only [`Step::Run`] advances time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// Runs up to and including this virtual millisecond and holds there.
+    /// Runs up to and including this virtual millisecond, then pauses.
     Run(u64),
-    /// `kill -9` for whoever leads now; it is the victim from here on.
+    /// Sends `kill -9` to the current leader, which becomes the victim.
     KillLeader,
     /// Starts the victim again.
     StartVictim,
-    /// Enters a line at the console of `client`; its end is looked at when the plan is through.
+    /// Enters a line in the console of `client`. Its result is collected at the end of the plan.
     Exec(&'static str),
 }
 
-/// What is left of a run to compare.
+/// The results by which runs are compared.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Outcome {
     pub trace_hash: String,
@@ -32,18 +32,18 @@ pub struct Outcome {
     pub violations: Vec<String>,
 }
 
-/// How a native run is cut into windows. None of them may change it.
+/// How a native run is divided into time windows. The choice must not affect the run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Windows {
     /// As wide as the lookahead allows.
     Widest,
-    /// Of at most so many virtual microseconds; 1 is event by event.
+    /// At most this many virtual microseconds; 1 runs event by event.
     Of(u64),
-    /// Of another width each time, and with a stop at odd moments between them.
+    /// Of random widths, with stops at random times between them.
     Ragged,
 }
 
-/// Carries the plan out in this process.
+/// Runs the plan in this process.
 pub fn run_native(seed: u64, members: u32, plan: &[Step], windows: Windows) -> Outcome {
     let options = SessionOptions { seed, members, ..SessionOptions::default() };
     let mut run = InProcess::new(Lab::new(options).expect("these options are good"));
@@ -95,7 +95,7 @@ pub fn run_native(seed: u64, members: u32, plan: &[Step], windows: Windows) -> O
     }
 }
 
-/// Widths of windows, and moments to stop at between them.
+/// Generates window widths and the stop times between windows.
 struct Widths {
     windows: Windows,
     state: u64,
@@ -106,7 +106,7 @@ impl Widths {
         Widths { windows, state: 0x9e37_79b9_7f4a_7c15 }
     }
 
-    /// How wide the next window may be, and up to which moment.
+    /// Returns the maximum width of the next window and the time to stop at.
     fn next(&mut self, now: u64, until: u64) -> (u64, u64) {
         match self.windows {
             Windows::Widest => (u64::MAX, until),
@@ -118,7 +118,7 @@ impl Widths {
         }
     }
 
-    /// xorshift64: any spread will do here.
+    /// xorshift64. The quality of the distribution does not matter here.
     fn draw(&mut self) -> u64 {
         self.state ^= self.state << 13;
         self.state ^= self.state >> 7;
@@ -127,8 +127,8 @@ impl Widths {
     }
 }
 
-/// Carries a plan out through `window.etcdlab`. With `pauses`, time is held, played at odd speeds
-/// and stepped on the way to each moment, from random numbers of the page's own.
+/// Runs a plan through `window.etcdlab`. With `pauses`, it also pauses, changes speed and
+/// single-steps at random (`Math.random`) on the way to each target time.
 const RUNNER: &str = r#"(async ([plan, pauses]) => {
     const lab = window.etcdlab;
     const sleep = (ms) => new Promise((done) => setTimeout(done, ms));
@@ -172,8 +172,8 @@ const RUNNER: &str = r#"(async ([plan, pauses]) => {
     return {hash: await lab.traceHash(), events, victim, answers, violations, paused};
 })(args)"#;
 
-/// Carries the plan out on the page that is open; the virtual moments come with it at which it was
-/// paused last before each run.
+/// Runs the plan on the open page. Also returns the virtual time of the last pause before each
+/// [`Step::Run`].
 pub fn run_on_page(lab: &browser::Lab, plan: &[Step], pauses: bool) -> (Outcome, Vec<u64>) {
     let steps: Vec<Value> = plan
         .iter()

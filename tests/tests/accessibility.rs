@@ -1,19 +1,20 @@
-//! axe-core finds no serious violation on the page: fresh, in use, with each dialog open, on a phone,
-//! in light and in dark. And it would find one: a planted button without a name is reported.
+//! axe-core finds no serious violation on the page: freshly loaded, in use, with each dialog open,
+//! on a phone, and in light and dark mode. An injected violation verifies that the check works.
 
 use etcd_lab_tests::browser::{Key, Lab, TypingData};
 use etcd_lab_tests::part::one_of;
 use etcd_lab_tests::person;
 use serde_json::{Value, json};
 
-/// What must not be there.
+/// The impact levels that fail the test.
 const IMPACTS: [&str; 2] = ["serious", "critical"];
 
-/// Rules that are left out, and why. A member in the picture is named by a sentence that begins with the
-/// name one sees; the numbers drawn beside it are in that sentence too, in other words.
+/// Ignored rules. A member's accessible name in the diagram is a sentence that begins with its
+/// visible name and includes the numbers drawn beside it, but worded differently.
 const LEFT_OUT: [&str; 1] = ["label-content-name-mismatch"];
 
-/// axe-core's script, or none (with one line that says so) outside `cargo xtask test`.
+/// Returns the axe-core script. Outside `cargo xtask test`, returns `None` and reports the test as
+/// skipped.
 fn axe() -> Option<String> {
     let Some(path) = std::env::var_os(xtask::axe::VARIABLE) else {
         test_support::skip(format_args!("{} does not name axe-core", xtask::axe::VARIABLE));
@@ -22,11 +23,11 @@ fn axe() -> Option<String> {
     Some(std::fs::read_to_string(path).expect("axe-core can be read"))
 }
 
-/// The rules that depend on colours, so on what the system prefers.
+/// The rules that depend on the colour scheme.
 const OF_COLOURS: [&str; 2] = ["color-contrast", "link-in-text-block"];
 
-/// The serious violations on the page as it is now, of all rules or of these: rule, help and the first
-/// elements.
+/// Returns the page's serious violations of all rules, or only of `rules`. Each has the rule, its
+/// help text and the first elements.
 fn violations(lab: &Lab, axe: &str, rules: Option<&[&str]>) -> Vec<String> {
     if lab.eval("return typeof window.axe") != json!("object") {
         lab.eval(axe);
@@ -53,13 +54,13 @@ fn describe(violation: &Value) -> String {
     format!("{}: {}\n{}", violation["id"], violation["help"], nodes.join("\n"))
 }
 
-/// The same in light and in dark, with where it was seen.
+/// Collects the violations in light and dark mode, labelled with `when` and the scheme.
 fn look(lab: &Lab, axe: &str, when: &str) -> Vec<String> {
     let mut found = Vec::new();
     for (scheme, rules) in [("dark", Some(&OF_COLOURS[..])), ("light", None)] {
         let features = json!({"features": [{"name": "prefers-color-scheme", "value": scheme}]});
         lab.cdp("Emulation.setEmulatedMedia", features);
-        // A button that is pressed, or seen in another light, changes its colours within a moment.
+        // Pressing a button or switching the scheme starts a short colour transition.
         let moves = "return document.getAnimations().length";
         lab.until("the page to stand still", || lab.eval(moves) == json!(0));
         let violations = violations(lab, axe, rules).into_iter();
@@ -139,7 +140,7 @@ fn the_page_has_no_serious_violation_in_any_of_its_states() {
 }
 
 #[test]
-fn a_planted_violation_is_found() {
+fn an_injected_violation_is_found() {
     let Some(axe) = axe() else { return };
     let Some(lab) = Lab::start() else { return };
     lab.open("?seed=1");

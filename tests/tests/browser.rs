@@ -1,4 +1,4 @@
-//! What runs in a real browser, in one program: each file is a module.
+//! The test binary of all browser tests. Each test file is a module.
 
 mod accessibility;
 mod console;

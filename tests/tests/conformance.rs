@@ -1,13 +1,15 @@
-//! Recordings of real etcd 3.4 to 3.7 and of kubectl 1.37.2, each replayed in a fresh lab: every
-//! command must answer as it did.
+//! Replays recordings of real etcd 3.4 to 3.7 and kubectl 1.37.2, each in a fresh lab. Every
+//! command must produce the recorded output and exit status.
 //!
-//! They lie under `tests/conformance/PROFILE/THEME/`, those of kubectl under `kube`; `known-differences.txt` names the cases that
-//! differ for a reason that stays. `etcd-lab conform` runs the same code over any other recordings.
+//! The recordings are in `tests/conformance/PROFILE/THEME/`, with kubectl's under `kube`.
+//! `known-differences.txt` lists the cases that are expected to differ, with the reason. `etcd-lab
+//! conform` runs the same code on any other recordings.
 
 use etcd_lab_tests::recordings::{folder, list, recordings};
 use lab::{CaseOutcome, known_difference, run_case};
 
-/// Every recording of a folder passes under a profile, or is listed and does not.
+/// Asserts that each recording in a directory passes under `profile`, except that known differences
+/// must fail.
 fn check(folder: &str, profile: &str, recordings_min: usize, commands_min: usize) {
     let recordings = recordings(folder);
     assert!(recordings.len() >= recordings_min, "only {} recordings", recordings.len());
@@ -61,7 +63,7 @@ fn recorded_commands_answer_as_kubectl_1_37_did() {
 }
 
 #[test]
-fn the_list_names_recordings_that_exist() {
+fn known_differences_name_existing_recordings() {
     for line in list().lines().filter(|line| !line.starts_with('#') && !line.is_empty()) {
         let (case, _) = line.split_once(": ").expect("CASE: REASON");
         let (profiles, case) = match case.split_once(' ') {
@@ -76,7 +78,7 @@ fn the_list_names_recordings_that_exist() {
 }
 
 #[test]
-fn a_recording_that_is_not_true_is_found_out() {
+fn an_altered_recording_fails() {
     let (name, text) = recordings("3.4").swap_remove(0);
     for (what, changed) in [
         ("an output", text.replacen("OK\n", "KO\n", 1)),

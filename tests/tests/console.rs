@@ -1,5 +1,5 @@
-//! The page's console as a person uses it: keys of the line, history, strip, switches, the cheat
-//! sheet; and that neither long output nor a long paste stops the page.
+//! Browser tests of the console: line editing, history, the status strip, settings and the cheat
+//! sheet. Long output and large pastes must not block the page.
 
 use std::time::Duration;
 
@@ -14,7 +14,7 @@ fn typed(lab: &Lab) -> String {
     value.as_str().expect("a text").to_owned()
 }
 
-/// Types a word for each blank-separated part: `C-x` and `A-x` with Ctrl and Alt.
+/// Types each space-separated part. `C-x` and `A-x` mean Ctrl-x and Alt-x.
 fn press(lab: &Lab, keys: &str) {
     for part in keys.split(' ') {
         match part.split_at_checked(2) {
@@ -26,7 +26,7 @@ fn press(lab: &Lab, keys: &str) {
 }
 
 #[test]
-fn what_runs_in_the_background_prints_below_the_line_that_ended_last() {
+fn background_output_appears_below_the_last_finished_command() {
     let Some(lab) = Lab::start() else { return };
     lab.open("");
     leader(&lab);
@@ -40,7 +40,7 @@ fn what_runs_in_the_background_prints_below_the_line_that_ended_last() {
 }
 
 #[test]
-fn a_put_without_its_value_says_what_it_waits_for() {
+fn a_put_without_a_value_shows_that_it_waits_for_stdin() {
     let Some(lab) = Lab::start() else { return };
     lab.open("");
     leader(&lab);
@@ -88,7 +88,7 @@ fn the_line_is_edited_with_readlines_keys_and_found_again_with_ctrl_r() {
     lab.type_keys(Key::Enter);
     assert_eq!(answer(&lab, before, "etcdctl put name 'Alice B'"), (0, "OK\n".to_owned()));
 
-    // The grey rest of an earlier line is taken by Right, and never runs by itself.
+    // Right accepts the grey suggestion from history, which never runs by itself.
     lab.type_keys("echo tw");
     lab.until("a ghost", || lab.text("[data-testid=console-ghost]").ends_with("o words"));
     lab.type_keys(Key::Right);
@@ -99,7 +99,7 @@ fn the_line_is_edited_with_readlines_keys_and_found_again_with_ctrl_r() {
 }
 
 #[test]
-fn history_and_switches_outlive_a_reload_and_the_address_forbids_completion() {
+fn history_and_settings_survive_reload_and_the_url_disables_completion() {
     let Some(lab) = Lab::start() else { return };
     lab.open("");
     leader(&lab);
@@ -126,7 +126,7 @@ fn history_and_switches_outlive_a_reload_and_the_address_forbids_completion() {
     assert!(has_focus(&lab, INPUT));
     lab.type_keys(Key::Up);
     assert_eq!(typed(&lab), "echo kept");
-    // A page that only opens leaves alone what another tab has written since.
+    // Merely opening the page must not overwrite history that another tab has stored since.
     lab.goto("");
     lab.until("the page", || lab.eval("return !!window.etcdlab") == json!(true));
     lab.eval("localStorage.setItem('etcd-lab.history', 'echo elsewhere')");
@@ -136,7 +136,7 @@ fn history_and_switches_outlive_a_reload_and_the_address_forbids_completion() {
 }
 
 #[test]
-fn without_storage_the_console_works_all_the_same() {
+fn the_console_works_without_local_storage() {
     let Some(lab) = Lab::start() else { return };
     let script =
         "Object.defineProperty(window, 'localStorage', {get() { throw new Error('no'); }});";
@@ -152,7 +152,7 @@ fn without_storage_the_console_works_all_the_same() {
 }
 
 #[test]
-fn the_console_is_no_trap() {
+fn the_console_does_not_trap_keyboard_focus() {
     let Some(lab) = Lab::start() else { return };
     lab.open("");
     leader(&lab);
@@ -168,7 +168,7 @@ fn the_console_is_no_trap() {
 }
 
 #[test]
-fn a_strip_tells_how_a_command_went_and_is_no_part_of_its_output() {
+fn the_status_strip_shows_the_result_separately_from_the_output() {
     let Some(lab) = Lab::start() else { return };
     lab.open("");
     leader(&lab);
@@ -207,7 +207,7 @@ fn the_cheat_sheet_is_fetched_on_demand_and_puts_commands_into_the_line() {
         names.to_string().contains("/cheats-")
     };
     assert!(!fetched(), "it weighs on every start");
-    // Letters are shortcuts in the picture alone.
+    // Letter shortcuts only work outside the console, so leave it first.
     lab.type_keys(Key::Escape + "e");
     lab.until("the sheet", || lab.count("[data-testid=cheats] tbody button") > 80);
     assert!(fetched());
@@ -226,7 +226,7 @@ fn the_cheat_sheet_is_fetched_on_demand_and_puts_commands_into_the_line() {
 }
 
 #[test]
-fn much_output_is_all_there_and_a_large_paste_runs() {
+fn long_output_is_complete_and_a_large_paste_runs() {
     let Some(lab) = Lab::start() else { return };
     lab.open("");
     leader(&lab);
@@ -260,7 +260,7 @@ fn much_output_is_all_there_and_a_large_paste_runs() {
 }
 
 #[test]
-fn the_console_stays_at_its_end_until_its_reader_scrolls_back() {
+fn the_console_follows_output_until_the_user_scrolls_up() {
     let Some(lab) = Lab::start() else { return };
     lab.open("");
     leader(&lab);
@@ -281,13 +281,13 @@ fn the_console_stays_at_its_end_until_its_reader_scrolls_back() {
 }
 
 #[test]
-fn an_option_never_breaks_at_its_hyphens_and_wide_output_says_that_it_goes_on() {
+fn options_do_not_wrap_at_hyphens_and_wide_output_has_scroll_shadows() {
     let Some(lab) = Lab::start() else { return };
     lab.open("");
     leader(&lab);
     let line =
         "etcdctl --endpoints=127.0.0.1:2379 endpoint status --write-out=table --command-timeout=5s";
-    // Somewhere on the way each option stands at the end of a row.
+    // Across these widths, each option lands at the end of a row at least once.
     for width in (430..=650).step_by(44) {
         lab.resize(width, 800);
         if width == 430 {
@@ -301,7 +301,7 @@ fn an_option_never_breaks_at_its_hyphens_and_wide_output_says_that_it_goes_on() 
     }
     assert_eq!(blocks(&lab).last().map(|block| block.line.clone()), Some(line.to_owned()));
     lab.resize(390, 800);
-    // Two covers move with the text, and take the shadows away at its ends.
+    // Two backgrounds scroll with the text and cover the scroll shadows at either end.
     let shadows = "const pre = document.querySelector('.block pre');
         return [pre.scrollWidth > pre.clientWidth, getComputedStyle(pre).backgroundAttachment]";
     assert_eq!(lab.eval(shadows), json!([true, "local, local, scroll, scroll, scroll"]));

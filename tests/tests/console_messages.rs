@@ -1,6 +1,6 @@
-//! What the console makes of each message of the conductor that a shell seldom sends: unfinished
-//! lines, input, hints, completions, the editor. The messages are made here, and given to the page as
-//! if its worker had sent them.
+//! Tests how the console handles the conductor's less common messages: continuation lines, input,
+//! hints, completions and the editor. The tests build the messages and inject them as if the worker
+//! had sent them.
 
 use etcd_lab_tests::browser::{Key, Lab};
 use etcd_lab_tests::person::{blocks, leader};
@@ -9,7 +9,8 @@ use serde_json::json;
 
 const INPUT: &str = "[data-testid=console-input]";
 
-/// Opens the page and keeps what it sends from its worker: `window.sent`, as lists of bytes.
+/// Opens the page and intercepts its messages to the worker, collecting them as byte arrays in
+/// `window.sent`.
 fn open(lab: &Lab) {
     lab.open("");
     leader(lab);
@@ -24,7 +25,7 @@ fn open(lab: &Lab) {
     );
 }
 
-/// Gives the page a message, as its worker would.
+/// Delivers a message to the page as if from its worker.
 fn hear(lab: &Lab, message: &FromLab) {
     let bytes = json!(frame::encode(message));
     lab.eval(&format!(
@@ -33,7 +34,7 @@ fn hear(lab: &Lab, message: &FromLab) {
     ));
 }
 
-/// The newest message that the page sent, apart from those by which it keeps its picture fresh.
+/// The newest message that the page sent, ignoring frame requests.
 fn newest(lab: &Lab) -> ToLab {
     let sent: Vec<Vec<u8>> = serde_json::from_value(lab.eval("return sent")).expect("bytes");
     let messages = sent.iter().rev().map(|bytes| frame::decode(bytes).expect("a message"));
@@ -41,7 +42,7 @@ fn newest(lab: &Lab) -> ToLab {
     deeds.next().expect("the page sent something")
 }
 
-/// Types a line and Enter; gives its call.
+/// Types a line and Enter, and returns the call id.
 fn exec(lab: &Lab, line: &str) -> u64 {
     lab.click(INPUT);
     lab.type_keys(line);
@@ -71,7 +72,7 @@ fn typed(lab: &Lab) -> String {
 }
 
 #[test]
-fn an_unfinished_line_goes_on_in_its_block_and_input_shows_where_it_was_read() {
+fn continuation_lines_and_stdin_appear_in_their_command_block() {
     let Some(lab) = Lab::start() else { return };
     open(&lab);
     let first = exec(&lab, "cat <<X");
@@ -108,7 +109,7 @@ fn an_unfinished_line_goes_on_in_its_block_and_input_shows_where_it_was_read() {
 }
 
 #[test]
-fn tab_completes_and_lists_and_the_list_is_used_by_keys() {
+fn tab_completes_and_opens_a_keyboard_navigable_list() {
     let Some(lab) = Lab::start() else { return };
     open(&lab);
     lab.click(INPUT);

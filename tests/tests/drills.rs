@@ -1,5 +1,5 @@
-//! Drills in the browser, by typing and by keyboard. What each drill promises is proven natively; here
-//! it is the panel, the swap of sessions, and what is remembered.
+//! Browser tests of drills: the panel, switching sessions, and saved progress. The drills' own
+//! goals are tested natively.
 
 use etcd_lab_tests::browser::{Key, Lab, TypingData};
 use etcd_lab_tests::person::{blocks, enter, enter_ok, tab_to};
@@ -14,7 +14,7 @@ fn passed(lab: &Lab) -> bool {
     lab.attribute("[data-drill]", "data-passed").as_deref() == Some("true")
 }
 
-/// The words between backquotes, as they are drawn.
+/// The text of the `code` elements under the selector.
 fn codes(lab: &Lab, css: &str) -> Vec<String> {
     let script = format!(
         "return [...document.querySelectorAll({})].map((code) => code.textContent)",
@@ -25,7 +25,7 @@ fn codes(lab: &Lab, css: &str) -> Vec<String> {
 }
 
 #[test]
-fn a_drill_is_done_by_typing_and_the_session_before_it_comes_back() {
+fn a_drill_has_its_own_cluster_and_leaving_restores_the_session() {
     let Some(lab) = Lab::start() else { return };
     lab.open("?seed=4");
     enter_ok(&lab, "etcdctl put mine kept; export MINE=1");
@@ -35,7 +35,7 @@ fn a_drill_is_done_by_typing_and_the_session_before_it_comes_back() {
     under_way(&lab);
     assert_eq!(blocks(&lab).len(), 0, "what ran before is not shown");
     assert!(lab.text("[data-testid=drill-goals]").contains("not yet: "));
-    // Which drill comes is left to chance: it may be one of the old API, or of a cluster in trouble.
+    // The drill is chosen at random. It may use the v2 API or a degraded cluster.
     let (_, output) = enter(&lab, "ETCDCTL_API=3 etcdctl get mine");
     assert!(!output.contains("kept"), "the drill's cluster is its own: {output}");
     lab.click("[data-testid=drill-leave]");
@@ -45,7 +45,7 @@ fn a_drill_is_done_by_typing_and_the_session_before_it_comes_back() {
 }
 
 #[test]
-fn a_named_drill_tells_what_is_missing_and_passes() {
+fn a_named_drill_explains_unmet_goals_and_can_be_passed() {
     let Some(lab) = Lab::start() else { return };
     lab.open("?drill=put-value&seed=77");
     under_way(&lab);
@@ -71,7 +71,7 @@ fn a_named_drill_tells_what_is_missing_and_passes() {
 }
 
 #[test]
-fn by_keyboard_alone_with_hint_and_solution_and_what_failed_is_remembered() {
+fn hint_and_solution_work_by_keyboard_and_a_failed_drill_is_remembered() {
     let Some(lab) = Lab::start() else { return };
     lab.open("?drill=txn-both&seed=5");
     under_way(&lab);
@@ -84,7 +84,7 @@ fn by_keyboard_alone_with_hint_and_solution_and_what_failed_is_remembered() {
     let keys = codes(&lab, "[data-testid=drill-task]");
     let [k, v, k2, v2] = &keys[..] else { panic!("{keys:?}") };
     tab_to(&lab, "[data-testid=console-input]");
-    // The entry goes over several lines, as somebody types it.
+    // Enter the transaction line by line, as a user would.
     let puts = [format!("put {k} {v}"), format!("put {k2} {v2}")];
     for line in ["etcdctl txn", "", &puts[0], &puts[1], "", "", ""] {
         lab.type_keys(TypingData::from(line) + Key::Enter);
@@ -99,7 +99,7 @@ fn by_keyboard_alone_with_hint_and_solution_and_what_failed_is_remembered() {
 }
 
 #[test]
-fn on_a_phone_it_is_not_wider_than_the_screen() {
+fn a_drill_fits_a_phone_screen() {
     let Some(lab) = Lab::start() else { return };
     lab.resize(390, 844);
     lab.open("?drill=format-table&seed=3");

@@ -1,5 +1,5 @@
-//! The page as a person uses it: a put, a dead leader, a cut, all of it by mouse and again by
-//! keyboard alone; and what comes of wrong input, a wrong address, a small screen, an old browser.
+//! End-to-end tests of the page: a put, a leader failure and a partition, by mouse and by keyboard.
+//! Also covers invalid input, invalid URL parameters, small screens and old browsers.
 
 use etcd_lab_tests::browser::{Key, Lab, TypingData};
 use etcd_lab_tests::person::{
@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 const MEMBERS: [&str; 3] = ["m1", "m2", "m3"];
 
-/// `lab cut` as the page writes it for one member against all others.
+/// The `lab cut` command that the page echoes when it isolates one member.
 fn isolation_of(name: &str) -> String {
     let others: Vec<&str> = MEMBERS.into_iter().filter(|other| *other != name).collect();
     format!("lab cut '{name}|{}'", others.join(","))
@@ -21,7 +21,7 @@ fn equal_commits(state: &Value) -> bool {
     members.iter().all(|m| m["status"] == "running" && m["commit"] == members[0]["commit"])
 }
 
-/// Checks in the console that the value is there behind each of these members.
+/// Asserts through the console that each of these members returns the value.
 fn assert_value(lab: &Lab, names: &[&str], key: &str, value: &str) {
     for name in names {
         let get = format!("etcdctl --endpoints={} get {key}", endpoint(name));
@@ -29,7 +29,8 @@ fn assert_value(lab: &Lab, names: &[&str], key: &str, value: &str) {
     }
 }
 
-/// With the leader cut off: a put through it times out, one through the others succeeds.
+/// Asserts that a put through the isolated leader times out and one through the new leader
+/// succeeds.
 fn assert_only_the_majority_writes(lab: &Lab, cut_off: &str, new_leader: &str) {
     let put = format!("etcdctl --endpoints={} put name Bob", endpoint(cut_off));
     let (status, output) = enter(lab, &put);
@@ -53,7 +54,7 @@ fn assert_healed(lab: &Lab) {
 }
 
 #[test]
-fn by_mouse_a_leader_dies_and_returns_and_a_cut_stops_only_the_minority() {
+fn leader_failure_restart_and_partition_work_by_mouse() {
     let Some(lab) = Lab::start_in_motion() else { return };
     lab.open("");
     let first = leader(&lab);
@@ -89,7 +90,7 @@ fn by_mouse_a_leader_dies_and_returns_and_a_cut_stops_only_the_minority() {
     assert_healed(&lab);
 }
 
-/// Enters a line with nothing but keys: `/` goes to the console, Escape leaves it.
+/// Enters a line using only the keyboard: `/` focuses the console and Escape leaves it.
 fn enter_by_keys(lab: &Lab, line: &str) -> (i64, String) {
     let before = blocks(lab).len();
     lab.type_keys("/");
@@ -105,7 +106,7 @@ fn number(name: &str) -> String {
 }
 
 #[test]
-fn by_keyboard_alone_the_same_can_be_done() {
+fn leader_failure_restart_and_partition_work_by_keyboard() {
     let Some(lab) = Lab::start_in_motion() else { return };
     lab.open("?seed=3");
     let first = leader(&lab);
@@ -114,7 +115,7 @@ fn by_keyboard_alone_the_same_can_be_done() {
     let put = format!("etcdctl {all} put name Alice");
     assert_eq!(enter_by_keys(&lab, &put), (0, "OK\n".to_owned()));
 
-    // By the order of focus: to the member, Enter, to its verb, Enter.
+    // Using the tab order: focus the member, Enter, focus its action, Enter.
     tab_to(&lab, &member(&first));
     lab.type_keys(Key::Enter);
     tab_to(&lab, "[data-testid=act-kill]");
@@ -125,7 +126,7 @@ fn by_keyboard_alone_the_same_can_be_done() {
     let get = format!("etcdctl --endpoints={} get name", endpoint(&second));
     assert_eq!(enter_by_keys(&lab, &get), (0, "name\nAlice\n".to_owned()));
 
-    // By shortcuts: the number selects, the letter acts.
+    // Using shortcuts: a digit selects the member and a letter runs the action.
     lab.type_keys(Key::Escape);
     lab.type_keys(number(&first));
     lab.type_keys("s");
@@ -152,7 +153,7 @@ fn by_keyboard_alone_the_same_can_be_done() {
 }
 
 #[test]
-fn the_keyboard_holds_steps_and_plays_and_the_arrows_bring_lines_back() {
+fn keys_pause_step_and_play_and_arrows_recall_history() {
     let Some(lab) = Lab::start_in_motion() else { return };
     lab.open("");
     leader(&lab);
@@ -180,14 +181,14 @@ fn the_keyboard_holds_steps_and_plays_and_the_arrows_bring_lines_back() {
 }
 
 #[test]
-fn messages_in_the_picture_take_the_focus_from_nobody() {
+fn animated_messages_do_not_steal_the_focus() {
     let Some(lab) = Lab::start_in_motion() else { return };
     lab.open("");
     leader(&lab);
     for css in ["[data-testid=link][data-from=m1][data-to=m2]", "[data-testid=member]"] {
         tab_to(&lab, css);
         lab.eval("window.focused = document.activeElement");
-        // Heartbeats come and go ten times in a second.
+        // Heartbeats appear and disappear ten times a second.
         std::thread::sleep(std::time::Duration::from_millis(600));
         let kept = lab.eval("return focused.isConnected && document.activeElement === focused");
         assert_eq!(kept, json!(true), "{css} was made anew while it had the focus");
@@ -196,7 +197,7 @@ fn messages_in_the_picture_take_the_focus_from_nobody() {
 }
 
 #[test]
-fn a_press_on_a_link_cuts_it_and_another_heals_it() {
+fn pressing_a_link_partitions_it_and_pressing_again_heals_it() {
     let Some(lab) = Lab::start_in_motion() else { return };
     lab.open("");
     leader(&lab);
@@ -218,7 +219,7 @@ fn a_press_on_a_link_cuts_it_and_another_heals_it() {
 }
 
 #[test]
-fn wrong_input_gets_the_tools_own_error_and_the_console_lives_on() {
+fn invalid_input_prints_the_tools_error_and_the_console_still_works() {
     let Some(lab) = Lab::start() else { return };
     lab.open("");
     leader(&lab);
@@ -257,7 +258,7 @@ fn wrong_input_gets_the_tools_own_error_and_the_console_lives_on() {
 }
 
 #[test]
-fn a_bad_address_is_named_and_the_lab_runs_all_the_same() {
+fn invalid_url_parameters_are_reported_and_the_lab_still_runs() {
     let Some(lab) = Lab::start() else { return };
     lab.open("?members=99&seed=x&profile=9&workers=many");
     leader(&lab);
@@ -279,7 +280,7 @@ fn a_bad_address_is_named_and_the_lab_runs_all_the_same() {
 }
 
 #[test]
-fn whoever_has_waited_for_the_cluster_knows_its_members() {
+fn state_lists_the_members_as_soon_as_ready_resolves() {
     let Some(lab) = Lab::start() else { return };
     lab.goto("?members=5");
     lab.until("window.etcdlab", || lab.eval("return !!window.etcdlab") == json!(true));
@@ -287,7 +288,7 @@ fn whoever_has_waited_for_the_cluster_knows_its_members() {
     assert_eq!(lab.promise(names, vec![]), json!(["m1", "m2", "m3", "m4", "m5"]));
 }
 
-/// Opens the page in a browser from which this script has taken something away.
+/// Opens the page after running a script that removes a browser feature.
 fn open_without(lab: &Lab, script: &str) {
     lab.cdp("Page.addScriptToEvaluateOnNewDocument", json!({"source": script}));
     lab.goto("");
@@ -309,7 +310,7 @@ fn a_browser_without_webassembly_or_workers_gets_a_readable_page() {
 #[test]
 fn a_browser_without_module_workers_gets_a_readable_page() {
     let Some(lab) = Lab::start() else { return };
-    // As browsers do that know classic workers only: the option is never looked at.
+    // Imitate browsers that support only classic workers: they never read the `type` option.
     open_without(
         &lab,
         "const Real = Worker;
@@ -355,7 +356,7 @@ fn on_a_phone_nothing_is_wider_than_the_screen_and_the_console_can_be_used() {
 }
 
 #[test]
-fn the_honest_panel_measures_this_tab_and_leaves_the_session_alone() {
+fn measuring_throughput_in_the_tab_does_not_affect_the_session() {
     let Some(lab) = Lab::start_in_motion() else { return };
     lab.open("");
     lab.act(json!({"kind": "run", "until_ms": 3000}));

@@ -1,5 +1,5 @@
-//! The same seed and the same deeds give the same run: natively, in one worker of the browser, and
-//! with a worker for each member; in wide windows, event by event, and with pauses of any kind.
+//! Determinism tests. The same seed and inputs produce the same run natively, in a single browser
+//! worker and with one worker per member, regardless of window width and pauses.
 
 use std::time::Instant;
 
@@ -9,10 +9,10 @@ use etcd_lab_tests::plan::Step::{Exec, KillLeader, Run, StartVictim};
 use etcd_lab_tests::plan::{Outcome, Step, Windows, run_native, run_on_page};
 
 const SEEDS: std::ops::Range<u64> = 1..21;
-/// One seed of so many runs on the page.
+/// Only one in this many seeds runs on the page.
 const ONE_OF: usize = 7;
 
-/// A leader dies while a put is under way, and comes back; the console is used at each moment.
+/// Kills the leader during a put and restarts it, with console commands at each stage.
 const PLAN: [Step; 9] = [
     Run(3000),
     Exec("etcdctl put k v"),

@@ -1,5 +1,5 @@
-//! What people install runs outside of any checkout: the program that `cargo install` built, and the npm
-//! package. `cargo xtask soak install` installs both and names them here.
+//! Tests that the `cargo install` binary and the npm package run outside a checkout. `cargo xtask
+//! soak install` installs both and passes their paths in environment variables.
 
 use std::io::{BufRead, BufReader};
 use std::net::TcpListener;
@@ -10,7 +10,7 @@ use std::process::{Child, Command, Stdio};
 use etcd_lab_tests::browser::Lab;
 use etcd_lab_tests::person::{enter, enter_ok, leader};
 
-/// The installed program, or the one of the npm package.
+/// The path in this environment variable. If it is unset, the test is reported as skipped.
 fn installed(variable: &str) -> Option<PathBuf> {
     let program = std::env::var_os(variable).map(PathBuf::from);
     if program.is_none() {
@@ -21,8 +21,8 @@ fn installed(variable: &str) -> Option<PathBuf> {
     program
 }
 
-/// A program that serves the page; it is ended with this value, and so is what it has started: npx has a
-/// shell start the server.
+/// A process that serves the page. Dropping it kills the whole process group, because npx starts
+/// the server through a shell.
 struct Serving {
     child: Child,
     lines: Vec<String>,
@@ -70,13 +70,13 @@ fn a_cluster_runs_at(url: &str) {
     lab.assert_clean();
 }
 
-/// The program's own word, and a cluster in the page that it serves.
+/// Checks the program's `--version`, and that a cluster runs in the page it serves.
 fn serves(mut program: Command, mut serve: Command) {
     let version = program.arg("--version").output().expect("it runs").stdout;
     let version = String::from_utf8_lossy(&version).trim().to_owned();
     assert_eq!(version, format!("etcd-lab {}", env!("CARGO_PKG_VERSION")));
 
-    // The wanted port is taken: the next free one is used, and told.
+    // When the requested port is taken, the server uses the next free one and prints it.
     let holder = TcpListener::bind(("127.0.0.1", 0)).expect("a free port");
     let port = holder.local_addr().expect("an address").port().to_string();
     let serving = Serving::start(serve.args(["--port", &port, "--no-open"]));
@@ -102,6 +102,6 @@ fn the_npm_package_serves_a_cluster() {
         command.args(words).current_dir(&folder);
         command
     };
-    // Without the dashes npm takes the options, of which it has a `--version` itself.
+    // Without `--`, npm would interpret `--version` itself.
     serves(npx(&["--no", "--", "etcd-lab"]), npx(&["--no", "etcd-lab"]));
 }

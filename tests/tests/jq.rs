@@ -1,4 +1,4 @@
-//! `jq` on the page: a module of its own, which only those fetch who use it.
+//! Browser tests of `jq`, a separate wasm module that is fetched on first use.
 
 use etcd_lab_tests::browser::{Key, Lab, dist};
 use etcd_lab_tests::lacking::Lacking;
@@ -9,7 +9,7 @@ fn is_jq(name: &str) -> bool {
     name.starts_with("jq-")
 }
 
-/// Enters lines and compares what each says and ends with.
+/// Enters each line and checks its exit status and output.
 fn entered(lab: &Lab, lines: &[(&str, i64, &str)]) {
     for (line, status, output) in lines {
         assert_eq!(enter(lab, line), (*status, (*output).to_owned()), "{line}");
@@ -23,7 +23,7 @@ fn the_first_use_fetches_one_more_file_and_the_next_ones_none() {
     leader(&lab);
     assert_eq!(enter_ok(&lab, "which jq"), "/usr/bin/jq\n");
     enter_ok(&lab, "etcdctl put name Alice");
-    // The name is known without its module.
+    // Completing the command name does not need the module.
     lab.type_keys("jq");
     lab.type_keys(Key::Tab);
     let typed = "return document.querySelector('[data-testid=console-input]').value";
@@ -67,7 +67,7 @@ fn the_first_use_fetches_one_more_file_and_the_next_ones_none() {
 }
 
 #[test]
-fn a_program_that_takes_too_much_ends_alone() {
+fn a_jq_program_that_exceeds_its_limits_does_not_affect_the_lab() {
     let Some(lab) = Lab::start() else { return };
     lab.open("");
     leader(&lab);
@@ -96,7 +96,7 @@ fn a_program_that_takes_too_much_ends_alone() {
 }
 
 #[test]
-fn a_module_that_cannot_be_fetched_is_told_and_tried_again() {
+fn a_failed_module_fetch_is_reported_and_retried() {
     let Some(dist) = dist() else { return };
     let page = Lacking::of(&dist, "jq-");
     assert_eq!(page.names.len(), 3, "{:?}", page.names);

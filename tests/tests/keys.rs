@@ -1,14 +1,14 @@
-//! The key panel: what is stored, as a tree and in order, with its revisions; and that it stays usable
-//! over many keys.
+//! Browser tests of the key panel: the tree and sorted views, revisions, and responsiveness with
+//! many keys.
 
 use etcd_lab_tests::browser::{Key, Lab, TypingData};
 use etcd_lab_tests::person;
 use serde_json::{Value, json};
 
-/// The keys of the figure that is asked for.
+/// The number of keys that the panel must handle.
 const MANY: usize = 20_000;
 
-/// The rows that exist: key, and the text of each cell.
+/// The rendered rows, each as its key and the text of its cells.
 fn rows(lab: &Lab) -> Vec<(String, Vec<String>)> {
     let rows = lab.eval(
         "return [...document.querySelectorAll('[data-testid=keys-grid] [data-key]')].map((row) =>
@@ -17,7 +17,7 @@ fn rows(lab: &Lab) -> Vec<(String, Vec<String>)> {
     serde_json::from_value(rows).expect("a list of rows")
 }
 
-/// Waits for the row of a key whose cells are such; gives them.
+/// Waits until the cells of a key's row satisfy the predicate, and returns them.
 fn wait_for_row(lab: &Lab, key: &str, is_so: impl Fn(&[String]) -> bool) -> Vec<String> {
     let find = || rows(lab).into_iter().find(|row| row.0 == key && is_so(&row.1));
     lab.until(&format!("the row of {key}"), || find().is_some());
@@ -33,7 +33,7 @@ fn status(lab: &Lab) -> String {
     lab.text("[data-testid=keys-status]")
 }
 
-/// Stores keys as a teacher's session has them; the revision of each is 2, 3, and so on.
+/// Stores sample keys, at revisions 2, 3 and so on.
 fn store(lab: &Lab) {
     for line in [
         "etcdctl put name Alice",
@@ -50,7 +50,7 @@ fn store(lab: &Lab) {
 }
 
 #[test]
-fn what_is_put_shows_as_a_tree_in_order_and_in_full() {
+fn stored_keys_appear_as_a_tree_as_a_sorted_list_and_in_detail() {
     let Some(lab) = Lab::start() else { return };
     lab.resize(1366, 768);
     lab.open("?seed=1");
@@ -96,12 +96,12 @@ fn what_is_put_shows_as_a_tree_in_order_and_in_full() {
 }
 
 #[test]
-fn a_write_shows_by_itself_and_flashes_once() {
+fn a_write_appears_automatically_and_flashes_once() {
     let Some(lab) = Lab::start() else { return };
     lab.resize(1366, 768);
     lab.open("?seed=1");
     lab.exec_api("etcdctl put a 1; etcdctl put b 2");
-    // By the key of the page, and not before it is shown.
+    // Open the panel by its shortcut. Writes made before that do not flash.
     lab.type_keys(Key::Escape);
     lab.type_keys("y");
     wait_for_row(&lab, "a", |cells| cells[5] == "1");
@@ -114,20 +114,20 @@ fn a_write_shows_by_itself_and_flashes_once() {
     lab.exec_api("etcdctl put b 4");
     wait_for_row(&lab, "b", |cells| cells[5] == "4");
     assert_eq!((marked("written"), marked("rewritten")), (0, 1));
-    // A key that is deleted while one looks at it.
+    // Delete a key while its details are open.
     lab.click(&row("b"));
     lab.until("the value", || lab.text("[data-testid=key-value]") == "4");
     lab.exec_api("etcdctl del b");
     lab.until("it is told", || lab.text("[data-testid=key-detail]").contains("was deleted"));
     lab.click("[data-testid=key-back]");
     lab.until("it is gone", || rows(&lab).len() == 1);
-    // Who selects a member wants to see it.
+    // Selecting a member switches to the member panel.
     lab.click(&person::member("m2"));
     lab.until("the member", || lab.count("[data-testid=act-stop]") == 1);
 }
 
 #[test]
-fn the_keyboard_alone_goes_through_the_tree() {
+fn the_tree_is_navigable_by_keyboard() {
     let Some(lab) = Lab::start() else { return };
     lab.resize(390, 844);
     lab.open("?seed=1");
@@ -173,8 +173,8 @@ const FILL: &str = "async (count) => {
     }
 }";
 
-/// Runs steps one animation frame after the other and gives the longest and the number of frames
-/// that were longer than 100 ms.
+/// Scrolls one step per animation frame. Returns the longest frame, the number of frames over 100
+/// ms, and the number of rendered rows.
 const SCROLL: &str = "async (steps) => {
     const grid = document.querySelector('[data-testid=keys-grid]');
     const next = () => new Promise((drawn) => requestAnimationFrame(drawn));
@@ -190,7 +190,7 @@ const SCROLL: &str = "async (steps) => {
 }";
 
 #[test]
-fn with_20_000_keys_it_scrolls_and_draws_only_what_is_in_sight() {
+fn with_20_000_keys_it_scrolls_and_renders_only_visible_rows() {
     let Some(lab) = Lab::start_in_motion() else { return };
     lab.resize(1366, 768);
     lab.open("?seed=1");
@@ -219,7 +219,7 @@ fn with_20_000_keys_it_scrolls_and_draws_only_what_is_in_sight() {
         let last = wait_for_row(&lab, "/k/19999", |cells| cells.len() == 6);
         assert_eq!(last[5], "v");
     }
-    // Live: what is written shows where one looks.
+    // The visible rows update live.
     lab.exec_api("etcdctl put /k/19998 new");
     wait_for_row(&lab, "/k/19998", |cells| cells[5] == "new");
     let looked: Value =

@@ -1,5 +1,5 @@
-//! A Kubernetes cluster in the page, as people use it who read about its etcd: the lines of the course notes from top to
-//! bottom, an API server that is broken and mended, and a backup that brings back what was deleted.
+//! Browser test of a Kubernetes cluster: runs the commands of the course notes in order, breaks and
+//! repairs the API server, and restores deleted objects from a backup.
 
 use etcd_lab_tests::browser::Lab;
 use serde_json::json;
@@ -9,7 +9,7 @@ const ETCDCTL: &str = "kubectl exec etcd-controlplane -n kube-system -- etcdctl 
                        --key=/etc/kubernetes/pki/etcd/server.key";
 const MANIFESTS: &str = "/etc/kubernetes/manifests";
 
-/// What each line says, and how it ends.
+/// Runs each line and checks its exit code and that its output contains the text.
 fn says(lab: &Lab, lines: &[(&str, i64, &str)]) {
     for (line, code, text) in lines {
         let line = line.replace("ETCDCTL", ETCDCTL).replace("MANIFESTS", MANIFESTS);
@@ -20,7 +20,7 @@ fn says(lab: &Lab, lines: &[(&str, i64, &str)]) {
 }
 
 #[test]
-fn the_notes_are_typed_the_api_server_is_mended_and_yesterday_comes_back() {
+fn course_notes_api_server_repair_and_backup_restore_work() {
     let Some(lab) = Lab::start() else { return };
     lab.resize(1366, 768);
     lab.open("?scene=kubeadm");
@@ -30,7 +30,7 @@ fn the_notes_are_typed_the_api_server_is_mended_and_yesterday_comes_back() {
         &[
             ("kubectl get pods -n kube-system", 0, "etcd-controlplane "),
             ("kubectl get pods -A", 0, "NAMESPACE     NAME "),
-            // Nobody without a certificate.
+            // etcd rejects clients without a certificate.
             (
                 "kubectl exec etcd-controlplane -n kube-system -- etcdctl get / --prefix --keys-only",
                 1,
@@ -43,7 +43,7 @@ fn the_notes_are_typed_the_api_server_is_mended_and_yesterday_comes_back() {
             ),
             ("ETCDCTL get / --prefix --keys-only", 0, "\n\n/registry/minions/controlplane\n\n"),
             ("ETCDCTL get /registry/apiregistration.k8s.io/apiservices/v1. --keys-only", 0, "/v1."),
-            // Today's image has no shell.
+            // The current etcd image has no shell.
             (
                 "kubectl exec etcd-controlplane -n kube-system -- sh -c \"ETCDCTL_API=3 etcdctl get / \\\n--prefix\"",
                 1,
@@ -61,7 +61,7 @@ fn the_notes_are_typed_the_api_server_is_mended_and_yesterday_comes_back() {
                 0,
                 "",
             ),
-            // Refused, or held up by one that waits for its etcd.
+            // The connection is refused, or hangs while the API server waits for etcd.
             ("kubectl get nodes", 1, "to the server"),
             ("crictl ps -a --name kube-apiserver", 0, "Exited"),
             (

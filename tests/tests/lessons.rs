@@ -1,6 +1,6 @@
-//! Lessons in the browser, by typing: every third is worked through as a learner does, with its own
-//! solution; `cargo xtask soak page` does all of them. That a step cannot be passed by accident or in a
-//! wrong way is proven natively (`crates/native/cli/tests/lessons.rs`).
+//! Browser tests of lessons. Every fifth lesson is solved by typing its solution, and `cargo xtask
+//! soak page` solves all of them. `crates/native/cli/tests/lessons.rs` checks natively that steps
+//! cannot be passed by accident or with a wrong solution.
 
 use std::path::Path;
 use std::time::Duration;
@@ -11,7 +11,7 @@ use etcd_lab_tests::person::{blocks, choose_file, enter, enter_ok, tab_to, turn_
 use frame::{CTRL_C, CTRL_D, Lesson, LessonStep};
 use serde_json::{Value, json};
 
-/// One lesson of so many is worked through.
+/// Only one in this many lessons is solved.
 const ONE_OF: usize = 5;
 const INPUT: &str = "[data-testid=console-input]";
 const GOALS: &str = "[data-testid=lesson-goals] li";
@@ -32,7 +32,7 @@ fn lesson(id: &str) -> Lesson {
     lessons().into_iter().find(|lesson| lesson.id == id).expect("there is one")
 }
 
-/// Waits until that step can be worked at.
+/// Waits until the step and its goals are shown.
 fn begun(lab: &Lab, step: &str) {
     let css = format!("[data-step={}]", json!(step));
     lab.until(&format!("step {step}"), || lab.count(&css) == 1);
@@ -45,12 +45,13 @@ fn passed(lab: &Lab) -> bool {
     lab.attribute("[data-lesson]", "data-passed").as_deref() == Some("true")
 }
 
-/// Types a solution as somebody at a terminal would: what runs is waited for, what reads gets its lines.
+/// Types a solution as a user would: waits for each command to finish, and feeds lines to commands
+/// that read input.
 fn type_lines(lab: &Lab, lines: &[String]) {
     for (at, line) in lines.iter().enumerate() {
         turn_to_the_console(lab);
         let (before, has_more) = (blocks(lab).len(), || lab.text("label.prompt").trim() == ">");
-        // The last line of a here-document adds to a block that is there.
+        // The last line of a here-document extends the existing block.
         let goes_on = has_more();
         let key = match line.as_str() {
             CTRL_C => Some("c"),
@@ -95,7 +96,7 @@ fn work_through(lab: &Lab, lesson: &Lesson) {
     answer_quiz(lab, lesson);
 }
 
-/// Chooses a wrong option where there is one, and is told why.
+/// Answers the step's prediction question, if any, wrongly and waits for the explanation.
 fn predict(lab: &Lab, step: &LessonStep) {
     if let Some(question) = &step.prediction {
         let wrong = usize::from(question.right == 0) + 1;
@@ -119,7 +120,7 @@ fn answer_quiz(lab: &Lab, lesson: &Lesson) {
     assert!(!lab.text("[data-testid=lesson-debrief]").is_empty());
 }
 
-/// As somebody who has asked the system for less motion sees the page from here on.
+/// Emulates `prefers-reduced-motion` from here on.
 fn reduce_motion(lab: &Lab) {
     let reduced = json!({"features": [{"name": "prefers-reduced-motion", "value": "reduce"}]});
     lab.cdp("Emulation.setEmulatedMedia", reduced);
@@ -137,7 +138,7 @@ fn a_lesson_is_solved_by_typing() {
         let started = std::time::Instant::now();
         lab.open(&format!("?lesson={}", lesson.id));
         begun(&lab, &lesson.steps[0].id);
-        // Some wait for leases to expire.
+        // Speed up, because some steps wait for leases to expire.
         lab.act(json!({"kind": "speed", "value": 10}));
         work_through(&lab, &lesson);
         let kept = progress(&lab);
@@ -155,7 +156,7 @@ fn a_lesson_is_solved_by_typing() {
 }
 
 #[test]
-fn the_first_visit_invites_and_a_later_one_goes_on_where_it_was() {
+fn the_first_visit_offers_a_lesson_and_a_later_visit_resumes_it() {
     let Some(lab) = Lab::start() else { return };
     lab.open("");
     lab.until("an invitation", || lab.count("[data-testid=invite]") == 1);
@@ -167,7 +168,7 @@ fn the_first_visit_invites_and_a_later_one_goes_on_where_it_was() {
     lab.until("the pass", || passed(&lab));
     lab.click(NEXT);
     begun(&lab, "get");
-    // A new visit, without anything in the address.
+    // A new visit without URL parameters.
     lab.open("");
     begun(&lab, "get");
     assert_eq!(enter_ok(&lab, "etcdctl get name --print-value-only"), "Alice\n");
@@ -187,7 +188,7 @@ fn the_first_visit_invites_and_a_later_one_goes_on_where_it_was() {
 }
 
 #[test]
-fn what_is_shown_runs_in_a_copy_and_skipping_and_starting_over_do_what_they_say() {
+fn show_solution_runs_in_a_copy_and_skip_and_reset_work() {
     let Some(lab) = Lab::start() else { return };
     lab.open("?lesson=v1&step=again");
     begun(&lab, "again");
@@ -202,7 +203,7 @@ fn what_is_shown_runs_in_a_copy_and_skipping_and_starting_over_do_what_they_say(
     assert!(!passed(&lab), "what was shown is not done");
     assert_eq!(enter_ok(&lab, "etcdctl get name --print-value-only"), "Alice\n");
     assert_eq!(enter_ok(&lab, "etcdctl get mine --print-value-only"), "kept\n");
-    // Whoever presses it twice has skipped one step.
+    // A double click skips only one step.
     lab.eval("for (const _ of [1, 2]) document.querySelector('[data-testid=lesson-skip]').click()");
     begun(&lab, "value");
     assert!(progress(&lab).contains("step v1 again skipped"));
@@ -224,7 +225,7 @@ fn what_is_shown_runs_in_a_copy_and_skipping_and_starting_over_do_what_they_say(
 }
 
 #[test]
-fn a_playground_waits_while_a_lesson_runs_and_a_drill_waits_for_nothing() {
+fn the_playground_survives_a_lesson_and_a_lesson_survives_a_drill() {
     let Some(lab) = Lab::start() else { return };
     lab.open("?seed=9");
     enter_ok(&lab, "etcdctl put toy here");
@@ -330,7 +331,7 @@ fn a_lesson_on_a_phone_and_one_with_reduced_motion() {
 }
 
 #[test]
-fn a_browser_that_keeps_nothing_says_so_and_teaches_all_the_same() {
+fn lessons_work_without_local_storage_and_show_a_warning() {
     let Some(lab) = Lab::start() else { return };
     let forbid = "Object.defineProperty(window, 'localStorage', {
         get() { throw new DOMException('no', 'SecurityError'); },
@@ -363,7 +364,7 @@ fn a_lesson_in_another_language() {
     assert_eq!(lab.text(".lesson-name"), "Erste Schritte");
     enter_ok(&lab, "etcdctl put name Alice");
     lab.until("the pass", || passed(&lab));
-    // There is no lesson in the language that the page is tested with: it is there in English.
+    // Lessons have no translation into the pseudo-locale, so they fall back to English.
     lab.open("?language=en-XA&lesson=v3");
     begun(&lab, &lesson("v3").steps[0].id);
     assert_eq!(lab.attribute(".lesson-name", "lang").as_deref(), Some("en"));
@@ -371,7 +372,7 @@ fn a_lesson_in_another_language() {
 }
 
 #[test]
-fn progress_is_taken_along_as_a_file() {
+fn progress_is_transferred_as_a_file() {
     let Some(lab) = Lab::start() else { return };
     lab.open("?lesson=v1&step=end");
     begun(&lab, "end");
@@ -389,7 +390,7 @@ fn progress_is_taken_along_as_a_file() {
 }
 
 #[test]
-fn a_step_asks_before_it_tells_and_the_browser_goes_back_to_it() {
+fn a_prediction_precedes_the_goal_and_browser_back_returns_to_the_step() {
     let Some(lab) = Lab::start() else { return };
     lab.open("?lesson=v1&step=get");
     begun(&lab, "get");
@@ -406,7 +407,7 @@ fn a_step_asks_before_it_tells_and_the_browser_goes_back_to_it() {
     begun(&lab, "get");
     lab.click("[data-testid=lesson-leave]");
     lab.until("all lessons", || lab.count("[data-testid=catalogue] .cards button") > 10);
-    // One is next, and no button is pushed out of its pane.
+    // Exactly one lesson is highlighted as next, and no button overflows the pane.
     let starts =
         "const edge = document.querySelector('.pane.lesson').getBoundingClientRect().right;
         const starts = [...document.querySelectorAll('[data-testid=catalogue] .cards button')];

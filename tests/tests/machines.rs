@@ -1,10 +1,11 @@
-//! Machines in the page: from empty ones to a cluster of three, by typing and pasting.
+//! Browser tests of machines: building a three-member cluster from empty machines by typing and
+//! pasting.
 
 use etcd_lab_tests::browser::{Key, Lab};
 use etcd_lab_tests::person::{self, Block, blocks, enter, leader};
 use serde_json::json;
 
-/// What one pastes on each machine: a release, a unit, and the start.
+/// The script to paste on each machine. It installs a release, writes a systemd unit and starts it.
 fn installation(at: u32) -> String {
     let name = "etcd-v3.4.23-linux-amd64";
     format!(
@@ -29,7 +30,7 @@ sudo systemctl start --no-block etcd"
     )
 }
 
-/// Puts a text into the console's line as a paste does, enters it, and waits for the end of its last command.
+/// Pastes text into the console, presses Enter, and waits for the last command to finish.
 fn paste(lab: &Lab, text: &str) {
     let before = blocks(lab).len();
     lab.click("[data-testid=console-input]");
@@ -50,7 +51,7 @@ fn paste(lab: &Lab, text: &str) {
     });
 }
 
-/// Goes to the console of another machine, and waits until it is shown.
+/// Switches to another machine's console and waits until it is shown.
 fn sit_at(lab: &Lab, host: &str) {
     let button = format!("[data-testid=console-host][data-host={host}]");
     lab.click(&button);
@@ -64,7 +65,7 @@ fn three_empty_machines_become_a_cluster_by_pasting() {
     lab.until("the machines", || lab.count("[data-testid=machine]") == 4);
     assert_eq!(lab.text("[data-testid=headline] .headline-text"), "No member runs yet");
     assert_eq!(lab.eval("return etcdlab.state().members.length"), json!(0));
-    // One way there is ssh, the other is a console of its own.
+    // Reach the first machine by ssh, and the others through their own consoles.
     enter(&lab, "ssh controller-0");
     lab.until("its prompt", || lab.text(".console-box").contains("controller-0:~$"));
     paste(&lab, &installation(0));
@@ -117,7 +118,7 @@ fn a_scenes_long_script_is_folded_and_can_be_read() {
 }
 
 #[test]
-fn a_member_lives_in_its_machine_and_both_tell_more_on_demand() {
+fn a_member_is_drawn_inside_its_machine_and_both_show_details() {
     let Some(lab) = Lab::start() else { return };
     lab.open("?scene=certificates");
     let leads = leader(&lab);
@@ -129,14 +130,14 @@ fn a_member_lives_in_its_machine_and_both_tell_more_on_demand() {
     lab.until("its service", || said().contains("etcd.service active (running)"));
     assert!(said().contains("10.240.0.10:2379"), "{}", said());
     assert!(lab.text(".inspector").contains("https://10.240.0.10:2379"));
-    // The rest of its place leads to its console.
+    // Clicking the machine outside its member opens the machine's console.
     person::press(&lab, "[data-testid=machine][data-name=controller-0]");
     let there = "[data-testid=console-host][data-host=controller-0][aria-pressed=true]";
     lab.until("its console", || lab.count(there) == 1);
     lab.assert_clean();
 }
 
-/// The commands of a transcript up to the one that has `last` in it.
+/// The commands of a transcript, up to and including the one that contains `last`.
 fn commands(transcript: &str, last: &str) -> Vec<String> {
     let mut all: Vec<String> = Vec::new();
     for line in transcript.lines() {
@@ -176,7 +177,7 @@ fn certificates_made_by_hand_secure_a_cluster_of_three() {
 }
 
 #[test]
-fn three_releases_pass_under_load_without_a_lost_write_or_a_second_without_quorum() {
+fn three_upgrades_under_load_lose_neither_writes_nor_quorum() {
     let Some(lab) = Lab::start() else { return };
     lab.open("?scene=scratch");
     lab.until("the machines", || lab.count("[data-testid=machine]") == 4);
@@ -189,7 +190,7 @@ fn three_releases_pass_under_load_without_a_lost_write_or_a_second_without_quoru
             false => said.push(enter(&lab, &command).1),
         }
     }
-    // Enough writes, none of them lost, and no second without one.
+    // There were enough writes, none was lost, and every second had at least one.
     assert_eq!(said[said.len() - 3..], ["many\n", "0\n", ""]);
     let versions = lab.eval("return etcdlab.state().members.map((member) => member.version)");
     assert_eq!(versions, json!(["3.7.4", "3.7.4", "3.7.4"]));

@@ -1,4 +1,4 @@
-//! What runs without a browser, in one program: each file is a module.
+//! The test binary of all tests that need no browser. Each test file is a module.
 
 mod conformance;
 #[path = "../promises/6282570/program.rs"]

@@ -1,4 +1,5 @@
-//! The built page as a browser and as a plain client see it: headers, types, policy, no strangers.
+//! Tests how the built page is served and loaded: headers, content types, the Content Security
+//! Policy, and no third-party requests.
 
 use std::fs;
 use std::io::{Read, Write};
@@ -26,7 +27,7 @@ fn every_file_of_the_build_is_served_with_type_policy_and_encoding() {
             "tsv" => "text/tab-separated-values; charset=utf-8",
             "wasm" => "application/wasm",
             "svg" => "image/svg+xml",
-            // Lessons, as postcard.
+            // Lessons, encoded with postcard.
             "bin" => "application/octet-stream",
             "br" | "gz" => continue,
             other => panic!("{name}: nobody expects a .{other} here"),
@@ -51,7 +52,7 @@ fn every_file_of_the_build_is_served_with_type_policy_and_encoding() {
 }
 
 #[test]
-fn the_modules_of_the_build_have_no_way_to_ambient_randomness() {
+fn the_wasm_modules_import_no_source_of_randomness() {
     let Some(dist) = dist() else { return };
     let names = std::fs::read_dir(&dist).unwrap().map(|e| e.unwrap().file_name());
     let names: Vec<String> = names.map(|name| name.into_string().unwrap()).collect();
@@ -61,12 +62,12 @@ fn the_modules_of_the_build_have_no_way_to_ambient_randomness() {
         assert_eq!(found.len(), 1, "{found:?}");
         let wasm = std::fs::read(dist.join(found[0])).unwrap();
         let imports = bundle::imports::check_deterministic(found[0], &wasm).unwrap();
-        // What imports nothing is a function of what it is given.
+        // A module without imports is a pure function of its input.
         assert_eq!(imports > 0, answers_by_calls, "{module}: {imports} imports");
     }
 }
 
-/// The file of a module of the build, whose name has a hash in it.
+/// The hashed file name of a wasm module in the build.
 fn module(dist: &Path, name: &str) -> String {
     let names = fs::read_dir(dist).expect("a folder").map(|entry| entry.expect("one").file_name());
     let mut names = names.map(|name| name.into_string().expect("a plain name"));
@@ -86,7 +87,7 @@ fn head(server: &Server, name: &str, accept: &str) -> String {
 }
 
 #[test]
-fn the_page_loads_without_errors_and_asks_nobody_else() {
+fn the_page_loads_without_errors_or_third_party_requests() {
     let Some(lab) = Lab::start() else { return };
     lab.goto("");
     lab.until("a complete document", || {
@@ -103,11 +104,11 @@ fn the_page_loads_without_errors_and_asks_nobody_else() {
 }
 
 #[test]
-fn the_policy_holds_in_the_browser_and_the_harness_would_see_a_breach() {
+fn the_browser_enforces_the_csp_and_the_harness_detects_violations() {
     let Some(lab) = Lab::start() else { return };
     lab.goto("");
     assert!(lab.try_promise("fetch('https://example.org/')", vec![]).is_err());
-    // In a timer of the page's own: what WebDriver runs directly may evaluate text.
+    // Use a timer, because scripts that WebDriver runs directly are allowed to call `eval`.
     let text_as_code = "new Promise((ok, no) => setTimeout(() => {
         try { ok(new Function('return 1')()); } catch (error) { no(error); } }))";
     let refused = lab.try_promise(text_as_code, vec![]).expect_err("the policy forbids it");
@@ -118,10 +119,11 @@ fn the_policy_holds_in_the_browser_and_the_harness_would_see_a_breach() {
 }
 
 #[test]
-fn a_page_that_nobody_touches_rests_until_somebody_does() {
+fn an_idle_page_stops_animating_until_the_next_input() {
     let Some(lab) = Lab::start_in_motion() else { return };
     lab.open("?seed=1");
-    // At rest the heartbeats of a lane stand in one place: four lanes have some.
+    // When the page is idle, each link's heartbeats are drawn at one fixed position. Four links
+    // carry heartbeats.
     let flights = || lab.count(".flight");
     lab.until("heartbeats that run", || flights() > 4);
     lab.eval("const now = Date.now; Date.now = () => now() + 600000");
@@ -132,7 +134,7 @@ fn a_page_that_nobody_touches_rests_until_somebody_does() {
 }
 
 #[test]
-fn a_line_that_is_entered_while_time_is_held_says_that_it_waits() {
+fn a_line_entered_while_paused_is_shown_as_waiting() {
     let Some(lab) = Lab::start() else { return };
     lab.open("?seed=1");
     lab.act(json!({"kind": "hold"}));
@@ -146,7 +148,7 @@ fn a_line_that_is_entered_while_time_is_held_says_that_it_waits() {
 }
 
 #[test]
-fn a_line_that_is_entered_before_the_console_is_there_says_that_it_waits() {
+fn a_line_entered_before_the_console_loads_is_shown_as_waiting() {
     let Some(dist) = dist() else { return };
     let module = module(&dist, "console");
     let pages = Folder::new(dist);
@@ -170,7 +172,7 @@ fn a_line_that_is_entered_before_the_console_is_there_says_that_it_waits() {
 }
 
 #[test]
-fn a_scene_whose_commands_have_not_ended_says_that_it_is_being_set_up() {
+fn a_scene_shows_a_setup_notice_until_its_commands_finish() {
     let Some(dist) = dist() else { return };
     let module = module(&dist, "kube");
     let pages = Folder::new(dist);
@@ -195,7 +197,7 @@ fn the_page_runs_on_a_host_that_does_not_know_the_type_of_wasm() {
     leader(&lab);
     enter_ok(&lab, "etcdctl put name Alice");
     assert_eq!(enter_ok(&lab, "etcdctl get name -w json | jq .count"), "1\n");
-    // The page's own module says so, and the lab's says it once for all of its workers.
+    // The page's module logs the fallback, and the lab's module logs it once for all workers.
     let known = ["without streaming", "instantiateStreaming` failed"];
     let strange =
         lab.log().into_iter().filter(|line| !known.iter().any(|words| line.contains(words)));
@@ -203,7 +205,7 @@ fn the_page_runs_on_a_host_that_does_not_know_the_type_of_wasm() {
 }
 
 #[test]
-fn the_page_s_second_module_comes_with_the_cluster_and_is_asked_for_until_it_is_there() {
+fn the_second_module_loads_with_the_cluster_and_is_retried_on_failure() {
     let Some(dist) = dist() else { return };
     let page = Lacking::of(&dist, "later-");
     if !page.names.iter().any(|name| name.ends_with(".wasm")) {
@@ -218,14 +220,14 @@ fn the_page_s_second_module_comes_with_the_cluster_and_is_asked_for_until_it_is_
     lab.until("a word about it", || lab.text("body").contains(told));
     assert_eq!(lab.count("[data-testid=cheats-search]"), 0);
     page.give_back();
-    // What was asked for opens as soon as it can.
+    // The dialog that was requested earlier opens once the module has loaded.
     lab.until("the cheat sheet", || lab.count("dialog[open] [data-testid=cheats-search]") == 1);
     lab.open("");
     lab.until("all of it", || lab.count("[data-testid=event-log]") == 1);
     assert!(!lab.text("body").contains(told));
 }
 
-/// Serves what another server has, with the type that a host gives to what it does not know.
+/// Proxies another server, replacing the wasm content type with an unknown one.
 fn retyped(from: std::net::SocketAddr) -> String {
     let listener = TcpListener::bind(("127.0.0.1", 0)).expect("a free port");
     let url = format!("http://{}/", listener.local_addr().expect("an address"));
@@ -250,7 +252,7 @@ fn retyped(from: std::net::SocketAddr) -> String {
     };
     std::thread::spawn(move || {
         for stream in listener.incoming().flatten() {
-            // A browser that hangs up has changed its mind.
+            // Ignore errors: the browser may cancel a request.
             std::thread::spawn(move || drop(answer(stream)));
         }
     });

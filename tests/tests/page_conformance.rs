@@ -1,14 +1,14 @@
-//! A sixth of the recordings of real etcd, entered on the page's console: what its blocks show must be
-//! what etcd answered.
+//! Replays a twelfth of the recordings of real etcd in the page's console. The rendered blocks must
+//! match the recorded output.
 //!
-//! Each case has a page of its own, with the seed, members, profile and flags that its header asks for.
-//! Its lines are entered while time is held, as type-ahead, so that none passes between two commands, as
-//! hardly any did in the recording: a command of one line as typed text and Enter, a longer one by the
-//! page's paste. Then time plays, and the blocks are read as they are drawn.
+//! Each case gets a fresh page with the seed, members, profile and flags from its header. Its lines
+//! are entered as type-ahead while the simulation is paused, so that no time passes between
+//! commands (almost none did in the recording). Single-line commands are typed and longer ones
+//! pasted. The simulation then resumes and the blocks are read from the DOM.
 //!
-//! Which cases run is a rule ([`chosen`]): every sixth of each folder, in order, other ones for each
-//! profile. It passes over members that listen at `https`, which no address of the page can ask for
-//! ([`left_out`]). All of them run natively (`conformance.rs`).
+//! [`chosen`] takes every twelfth case of each directory, with a different offset for each profile.
+//! It skips cases whose members listen on `https`, which no URL parameter can request
+//! ([`left_out`]). `conformance.rs` runs all cases natively.
 
 use std::collections::BTreeMap;
 use std::time::Instant;
@@ -21,28 +21,28 @@ use host::transcript::{self, Case};
 use lab::{CasePlan, SessionOptions, known_difference};
 use serde_json::json;
 
-/// What runs: a case of so many in each folder.
+/// Only one in this many cases of each directory runs.
 const ONE_OF: usize = 12;
-/// The page's console is a terminal; the recordings were made with nothing to read.
+/// The page's console is a terminal, but the recordings were made with an empty stdin.
 const NOTHING_TO_READ: &str = "exec < /dev/null";
 const FASTEST: &str = "lab speed max";
-/// Nothing that follows the last command is of interest.
+/// Pauses the simulation after the last command.
 const STOP: &str = "lab hold";
 
-/// A recording that the page can be asked for.
+/// A recording whose setup can be expressed as URL parameters.
 struct Asked {
     name: String,
     case: Case,
     plan: CasePlan,
 }
 
-/// Why a case is passed over.
+/// Returns the reason for skipping a case, if any.
 fn left_out(case: &Case) -> Option<&str> {
     let tls = case.header.get("tls").is_some_and(|value| value == "true");
     tls.then_some("its members listen at https")
 }
 
-/// Every twelfth case, from the first or another one on, and one of each folder at least.
+/// Every twelfth case starting at `offset`, and at least one from each directory.
 fn chosen(profile: &str, offset: usize) -> Vec<Asked> {
     let one_of = one_of(ONE_OF);
     let offset = offset % one_of;
@@ -58,7 +58,7 @@ fn chosen(profile: &str, offset: usize) -> Vec<Asked> {
         }
     }
     let mut found = Vec::new();
-    // Cases to pass over before the next one.
+    // Cases to skip before the next chosen one.
     let mut skipped = offset;
     for (folder, cases) in folders {
         let (before, count) = (found.len(), cases.len());
@@ -73,14 +73,14 @@ fn chosen(profile: &str, offset: usize) -> Vec<Asked> {
     found
 }
 
-/// The address of the page that starts such a session.
+/// The query string that starts a session with these options.
 fn address(options: &SessionOptions) -> String {
     let SessionOptions { seed, members, profile, v2, quota_backend_bytes, .. } = options;
     let v2 = u8::from(*v2);
     format!("?seed={seed}&members={members}&profile={profile}&v2={v2}&quota={quota_backend_bytes}")
 }
 
-/// Enters lines one after the other without waiting: as typed text and Enter, or by a paste.
+/// Types or pastes the lines one after another, without waiting for them to finish.
 fn enter_all(lab: &Lab, lines: &[String]) {
     lab.click("[data-testid=console-input]");
     lab.promise(
@@ -103,7 +103,7 @@ fn enter_all(lab: &Lab, lines: &[String]) {
     );
 }
 
-/// Opens a page for a case, enters its lines and gives the block of each command.
+/// Opens a page for a case, enters its lines and returns the block of each command.
 fn replay(lab: &Lab, asked: &Asked) -> Result<Vec<Block>, String> {
     let CasePlan { options, preparation, .. } = &asked.plan;
     lab.open(&address(options));
@@ -116,7 +116,7 @@ fn replay(lab: &Lab, asked: &Asked) -> Result<Vec<Block>, String> {
     lab.act(json!({"kind": "hold"}));
     enter_all(lab, &lines);
     lab.act(json!({"kind": "play"}));
-    // What continues another line has no block of its own; such a mistake is named below.
+    // A line that is taken as a continuation gets no block. That error is reported below.
     let drawn_and_ended = "return [
         document.querySelectorAll('li.block:not(.echo) .typed').length,
         document.querySelectorAll('li.block[data-code=\"\"]').length]";
@@ -139,7 +139,7 @@ fn replay(lab: &Lab, asked: &Asked) -> Result<Vec<Block>, String> {
     Ok(seen.split_off(before - 1))
 }
 
-/// How a page's answers differ from a recording.
+/// The differences between the page's output and a recording.
 #[derive(Default)]
 struct Verdict {
     diffs: Vec<String>,
@@ -158,7 +158,7 @@ fn judge(asked: &Asked, seen: &[Block]) -> Verdict {
     verdict
 }
 
-/// The chosen cases of a profile answer on the page as recorded.
+/// Asserts that the chosen cases of a profile produce the recorded output on the page.
 fn check(profile: &str, offset: usize, commands_min: usize) {
     let Some(lab) = Lab::start() else { return };
     let start = Instant::now();
@@ -199,7 +199,7 @@ fn recorded_commands_answer_on_the_page_as_etcd_3_5_did() {
 }
 
 #[test]
-fn a_recording_that_is_not_true_is_found_out_on_the_page() {
+fn an_altered_recording_fails_on_the_page() {
     let Some(lab) = Lab::start() else { return };
     let mut all = recordings("3.4").into_iter();
     let (name, text) =
@@ -210,7 +210,7 @@ fn a_recording_that_is_not_true_is_found_out_on_the_page() {
     let seen = replay(&lab, asked).expect("it runs");
     assert_eq!(judge(asked, &seen).diffs, Vec::<String>::new());
 
-    // A line of output, a line too many, a status, and a command that does something else.
+    // Alter an output line, add a line, change a status, and change a command.
     let steps = &mut asked.case.steps;
     assert_eq!(steps[0].output, ["OK"]);
     steps[0].output = vec!["KO".into()];

@@ -1,5 +1,5 @@
-//! What was written against earlier versions of the page goes on working: programs, links, and what a
-//! browser has kept (`tests/promises/README.md`).
+//! Backward compatibility tests: programs, links and browser storage from earlier versions of the
+//! page still work (see `tests/promises/README.md`).
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -34,7 +34,7 @@ fn a_program_that_embeds_the_page_runs_to_its_end() {
 }
 
 #[test]
-fn links_lead_where_they_led() {
+fn old_links_open_the_same_views() {
     let Some(lab) = Lab::start() else { return };
     for version in versions() {
         for line in text(&version, "addresses.txt").lines() {
@@ -57,7 +57,7 @@ fn a_saved_progress_file_is_read_whole() {
         lab.click("[data-testid=lesson-leave]");
         choose_file(&lab, "[data-testid=progress-load]", &saved);
         let is_kept = |line: &str| kept(&lab, "etcd-lab.lessons").lines().any(|now| now == line);
-        // Where the learner was belongs to that browser, and not to this one.
+        // The learner's current position is specific to a browser and is not imported.
         let lines = || saved.lines().filter(|line| !["place", "settled"].contains(&word(line)));
         lab.until("all lines", || lines().all(is_kept));
         assert!(lines().count() > 3);
@@ -66,14 +66,14 @@ fn a_saved_progress_file_is_read_whole() {
 }
 
 #[test]
-fn what_a_browser_has_kept_is_there_again() {
+fn old_local_storage_is_restored() {
     let Some(lab) = Lab::start() else { return };
     for version in versions() {
         let storage: serde_json::Value =
             serde_json::from_str(&text(&version, "storage.json")).expect("an object");
         lab.open("?seed=1");
         lab.eval(&format!("Object.assign(localStorage, {storage})"));
-        // The visit goes on where the last one ended.
+        // The visit resumes where the last one ended.
         lab.open("");
         lab.until("the step that was open", || lab.count("[data-lesson=v1][data-step=again]") == 1);
         assert_eq!(lab.count("html[lang=de]"), 1, "the language");

@@ -1,9 +1,9 @@
-//! The lab's member beside a real one, request by request, and beside a naive model.
+//! Differential tests of the lab's member against real etcd and against a naive model.
 //!
-//! A sequence of requests is drawn from a seed and sent to one member of ours and to a real etcd of
-//! one member. Both must answer the same: every field but ids, terms and tokens, every code and text
-//! of an error, and the same HashKV at several revisions. Where no etcd is installed the comparison
-//! is skipped in one line; the model, which is checked against the same requests, is always there.
+//! A request sequence generated from a seed is sent to our member and to a single-member real etcd.
+//! The responses must match in every field except ids, terms and tokens, including error codes and
+//! messages and the HashKV at several revisions. If etcd is not installed, that test is reported as
+//! skipped. The comparison with the model always runs.
 
 mod answer;
 mod draw;
@@ -31,13 +31,13 @@ use proto::{Metadata, Profile, Status, method};
 use real_etcd::{Connection, RealCluster, Receiver, Sender, find_etcd};
 use sequence::{Sequence, Step};
 
-/// Seeds of one test run, and requests of each.
+/// The default seeds, and the number of requests per seed.
 const SEEDS: std::ops::Range<u64> = 1..4;
 const REQUESTS: usize = 1_500;
-/// Differences shown before a run gives up.
+/// The number of differences after which a run stops.
 const SHOWN: usize = 12;
 
-/// Seeds and requests from the environment, for longer runs: `ETCD_LAB_REAL_SEEDS=1..50`.
+/// The seeds to run. Set `ETCD_LAB_REAL_SEEDS=1..50` for a longer run.
 fn seeds() -> std::ops::Range<u64> {
     let named = std::env::var("ETCD_LAB_REAL_SEEDS").ok();
     let parsed = named.as_deref().and_then(|text| {
@@ -47,11 +47,11 @@ fn seeds() -> std::ops::Range<u64> {
     parsed.unwrap_or(SEEDS)
 }
 
-/// Whoever takes requests: ours or the real one.
+/// A server under test: our member or real etcd.
 trait Server {
     fn call(&mut self, method: &str, metadata: &Metadata, request: &[u8]) -> Result<Bytes, Status>;
 
-    /// Opens a watch and gives its number, for [`Server::watched`].
+    /// Opens a watch, whose responses [`Server::watched`] returns.
     fn watch(&mut self, create: &WatchCreateRequest);
 
     /// The next response of the watch that was opened last.
@@ -61,18 +61,18 @@ trait Server {
     fn close_watch(&mut self);
 }
 
-/// The real one, one request at a time.
+/// A real etcd, called one request at a time.
 struct Real {
     runtime: tokio::runtime::Runtime,
     connection: Connection,
-    /// Ours of that release.
+    /// The profile that matches its release.
     profile: Profile,
     watch: Option<(Sender, Receiver)>,
     _cluster: RealCluster,
 }
 
 impl Real {
-    /// `None`, with one line, where there is no etcd.
+    /// Returns `None` and reports the test as skipped if no supported etcd is installed.
     fn start() -> Option<Real> {
         let Some(program) = find_etcd() else {
             test_support::skip("no etcd is installed (Debian: etcd-server)");
@@ -82,7 +82,7 @@ impl Real {
             .enable_all()
             .build()
             .expect("a runtime without threads");
-        // Their cost would be most of the run's time.
+        // At the default cost, bcrypt would dominate the run time.
         let flags = ["--bcrypt-cost", "4"];
         let cluster =
             runtime.block_on(RealCluster::start(&program, 1, &flags)).expect("etcd starts");
@@ -130,7 +130,7 @@ impl Server for Real {
     }
 }
 
-/// How long a watch may be silent.
+/// Timeout for a watch response.
 const PATIENCE: std::time::Duration = std::time::Duration::from_secs(10);
 
 /// The message that creates a watch.
@@ -139,7 +139,7 @@ fn creating(create: &WatchCreateRequest) -> Vec<u8> {
     WatchRequest { request_union }.encode_to_vec()
 }
 
-/// A server with the tokens that it has given out.
+/// A server and the auth tokens that it has issued.
 struct Client<S> {
     server: S,
     tokens: BTreeMap<String, String>,
@@ -173,7 +173,7 @@ impl<S: Server> Client<S> {
         told(step.method, &step.request, result)
     }
 
-    /// What a watch tells from its start up to two changes that are made once it is there.
+    /// Opens a watch, puts and deletes its key, and collects the responses up to those two changes.
     fn watch(&mut self, create: &WatchCreateRequest) -> Answer {
         self.server.watch(create);
         let mut seen = Seen::default();
@@ -195,7 +195,7 @@ impl<S: Server> Client<S> {
         seen.answer(revision)
     }
 
-    /// A lease whose id the server chose is taken back: the two chose differently.
+    /// Revokes a lease whose id the server chose, because the two servers choose different ids.
     fn drop_unnamed(&mut self, step: &Step, metadata: &Metadata, result: &Result<Bytes, Status>) {
         let asked = LeaseGrantRequest::decode(&step.request[..]).map_or(0, |grant| grant.id);
         let (0, Ok(body)) = (asked, result) else { return };
@@ -208,7 +208,7 @@ impl<S: Server> Client<S> {
 }
 
 #[test]
-fn a_real_member_and_ours_answer_every_request_alike() {
+fn real_etcd_and_our_member_return_the_same_responses() {
     let (mut requests, mut errors) = (0, 0);
     for seed in seeds() {
         let Some(real) = Real::start() else { return };
@@ -230,7 +230,7 @@ fn a_real_member_and_ours_answer_every_request_alike() {
                 found.push(format!(
                     "seed {seed}, request {number}: {step:?}\n  real: {theirs:?}\n  ours: {ours:?}"
                 ));
-                // One that has ended answers nothing more.
+                // A crashed server answers no further requests.
                 if found.len() == SHOWN || theirs.text.contains("broken pipe") {
                     break;
                 }
@@ -242,7 +242,7 @@ fn a_real_member_and_ours_answer_every_request_alike() {
 }
 
 #[test]
-fn a_map_for_every_revision_and_our_member_answer_alike() {
+fn the_naive_model_and_our_member_return_the_same_responses() {
     let (mut requests, mut judged) = (0, 0);
     for seed in seeds() {
         let (mut ours, mut model) = (Client::new(Ours::start(Profile::V3_4)), Model::new());

@@ -1,9 +1,9 @@
-//! Files between the lab's member and a real etcd, both ways: data directories after a good end and
-//! after `kill -9`, and snapshots. Whoever starts from the other's files must have the same keys with
-//! their history, leases, users and roles, and the same HashKV.
+//! Tests file compatibility between the lab's member and real etcd in both directions: data
+//! directories after a clean shutdown and after `kill -9`, and snapshots. A server started from the
+//! other's files must have the same keys, history, leases, users, roles and HashKV.
 //!
-//! Where no etcd is installed this is skipped in one line; `ETCD_LAB_REAL_ETCD` names another one than
-//! the search path's, whose tools lie beside it.
+//! If etcd is not installed, the tests are reported as skipped. `ETCD_LAB_REAL_ETCD` overrides the
+//! etcd on `PATH`; its tools must be in the same directory.
 
 mod contents;
 
@@ -20,7 +20,7 @@ use proto::{Metadata, Profile, Status};
 use real_etcd::{Connection, Files, RealMember, Solo, find_etcd, scratch_dir};
 use tokio::runtime::Runtime;
 
-/// Whoever takes requests: ours or the real one.
+/// A server under test: our member or real etcd.
 trait Server {
     fn ask(&mut self, method: &str, metadata: &Metadata, request: &[u8]) -> Result<Bytes, Status>;
 }
@@ -31,20 +31,20 @@ impl Server for Solo {
     }
 }
 
-/// Of the database.
+/// The database page size in bytes.
 const PAGE: u64 = 4096;
 
-/// API v2 ended with 3.5.
+/// etcd 3.5 is the last release with the v2 API.
 fn has_v2(profile: Profile) -> bool {
     profile < Profile::V3_6
 }
 
-/// The flags of ours.
+/// Our member's configuration.
 fn config(profile: Profile) -> MemberConfig {
     MemberConfig { enable_v2: has_v2(profile), ..Solo::config(profile) }
 }
 
-/// The etcd of this machine, and a folder for what is done with it.
+/// The installed etcd and a scratch directory.
 struct Bench {
     program: PathBuf,
     dir: PathBuf,
@@ -65,7 +65,7 @@ impl Server for Real<'_> {
 }
 
 impl Bench {
-    /// `None`, with one line, where there is no etcd.
+    /// Returns `None` and reports the test as skipped if no supported etcd is installed.
     fn new() -> Option<Bench> {
         let Some(program) = find_etcd() else {
             test_support::skip("no etcd is installed (Debian: etcd-server)");
@@ -96,7 +96,7 @@ impl Bench {
         Real { bench: self, member, connection: connection.expect("a member that just answered") }
     }
 
-    /// Runs etcdctl, or from 3.6 on etcdutl for what is done to files, and gives what it printed.
+    /// Runs etcdctl, or etcdutl for file operations from 3.6 on, and returns its stdout.
     fn etcdctl(&self, words: &[&str]) -> String {
         let is_of_files = matches!(words, ["snapshot", "status" | "restore", ..]);
         let name = if is_of_files && !has_v2(self.profile) { "etcdutl" } else { "etcdctl" };
@@ -109,7 +109,7 @@ impl Bench {
     }
 }
 
-/// Our tool for files after it has worked on `a.db`.
+/// Runs our etcdctl or etcdutl with `file` as `a.db`, and returns the resulting system.
 fn ours_of_files(bench: &Bench, file: &[u8], command: &str) -> Memory<'static> {
     let mut system = Memory::serving(|_| panic!("nobody is called"));
     system.profile = bench.profile;
@@ -136,7 +136,7 @@ fn write(dir: &Path, files: &Files) {
         fs::create_dir_all(path.parent().expect("a folder")).expect("a folder is made");
         fs::write(path, bytes).expect("a file is written");
     }
-    // etcd insists on the folder being its own.
+    // etcd requires mode 700 on its data directory.
     let mut command = Command::new("chmod");
     assert!(command.arg("700").arg(dir).status().expect("chmod").success());
 }
@@ -156,7 +156,7 @@ fn read(dir: &Path) -> Files {
 }
 
 #[test]
-fn a_directory_of_ours_starts_a_real_member() {
+fn real_etcd_starts_from_our_data_directory() {
     let Some(bench) = Bench::new() else { return };
     for (number, (snapshot_count, good_end)) in
         [(100_000, true), (100_000, false), (10, true), (10, false)].into_iter().enumerate()
@@ -164,7 +164,7 @@ fn a_directory_of_ours_starts_a_real_member() {
         let mut flags = config(bench.profile);
         (flags.snapshot_count, flags.snapshot_catchup_entries) = (snapshot_count, 5);
         let mut ours = Solo::start(flags, Files::new());
-        // The log of ours has a password's hash, which 3.4 does not look for there.
+        // Our WAL stores the hashed password, a field that etcd 3.4 does not read.
         let with_users = good_end || bench.profile >= Profile::V3_5;
         let root = deeds(&mut ours, with_users);
         let want = contents(&mut ours, &root);
@@ -177,7 +177,7 @@ fn a_directory_of_ours_starts_a_real_member() {
 }
 
 #[test]
-fn a_directory_of_a_real_member_starts_ours() {
+fn our_member_starts_from_a_real_data_directory() {
     let Some(bench) = Bench::new() else { return };
     for (number, (snapshot_count, good_end)) in
         [("100000", true), ("100000", false), ("10", true), ("10", false)].into_iter().enumerate()
@@ -193,7 +193,7 @@ fn a_directory_of_a_real_member_starts_ours() {
         }
         let mut ours = Solo::start(config(bench.profile), read(&dir));
         assert_eq!(contents(&mut ours, &root), want, "{snapshot_count} {good_end}");
-        // And back again, on what ours made of it.
+        // Real etcd also starts from the directory after our member has used it.
         write(&dir, &ours.stop());
         let mut real = bench.real(&dir, &[]);
         assert_eq!(contents(&mut real, &root), want, "back: {snapshot_count} {good_end}");
@@ -201,7 +201,7 @@ fn a_directory_of_a_real_member_starts_ours() {
 }
 
 #[test]
-fn a_snapshot_of_ours_is_taken_by_real_etcdctl_and_etcd() {
+fn real_etcdctl_and_etcd_restore_our_snapshot() {
     let Some(bench) = Bench::new() else { return };
     if !bench.program.with_file_name("etcdctl").is_file() {
         test_support::skip("no etcdctl lies beside etcd (Debian: etcd-client)");
@@ -237,13 +237,13 @@ fn a_snapshot_of_ours_is_taken_by_real_etcdctl_and_etcd() {
     let mut real = bench.real(&dir, &[]);
     assert_eq!(contents(&mut real, &root), want);
     drop(real);
-    // What etcdctl made of it starts ours as well.
+    // Our member also starts from the directory that real etcdctl restored.
     let mut ours = Solo::start(config(bench.profile), read(&dir));
     assert_eq!(contents(&mut ours, &root), want);
 }
 
 #[test]
-fn a_snapshot_of_a_real_member_goes_through_our_etcdctl_and_starts_ours() {
+fn our_etcdctl_and_member_restore_a_real_snapshot() {
     let Some(bench) = Bench::new() else { return };
     if !bench.program.with_file_name("etcdctl").is_file() {
         test_support::skip("no etcdctl lies beside etcd (Debian: etcd-client)");
@@ -270,7 +270,7 @@ fn a_snapshot_of_a_real_member_goes_through_our_etcdctl_and_starts_ours() {
     }
     let mut ours = Solo::start(config(bench.profile), files.clone());
     assert_eq!(contents(&mut ours, &root), want);
-    // And a real member starts on what our etcdctl made of it.
+    // Real etcd also starts from the directory that our etcdctl restored.
     let dir = bench.dir.join("restored");
     write(&dir, &files);
     assert_eq!(contents(&mut bench.real(&dir, &[]), &root), want);
@@ -287,7 +287,7 @@ fn free_pages_stay_in_the_file_until_it_is_defragmented() {
     assert_eq!(ours.snapshot(&nobody).len() as u64, full.bytes + 32);
     let mut ours = Solo::start(config(bench.profile), ours.stop());
     assert_eq!(size(&mut ours), full, "after a restart");
-    // A real member finds those pages, and takes them before it lets the file grow.
+    // Real etcd reuses our free pages before it grows the file.
     let dir = bench.dir.join("sizes");
     write(&dir, &ours.stop());
     let mut real = bench.real(&dir, &[]);
@@ -295,10 +295,10 @@ fn free_pages_stay_in_the_file_until_it_is_defragmented() {
     churn(&mut real);
     let real_full = size(&mut real);
     assert!(real_full.bytes < full.bytes * 5 / 4, "{real_full:?} after {full:?}");
-    // And ours those of a real one.
+    // Our member opens real etcd's file with its free pages.
     real.member.stop().expect("it ends");
     let mut ours = Solo::start(config(bench.profile), read(&dir));
-    // It has committed once more as it ended, for which its list of free pages needs neighbouring ones.
+    // etcd commits once more on shutdown, which may need contiguous pages for the freelist.
     let opened = size(&mut ours).bytes;
     let ended = real_full.bytes..=real_full.bytes + 2 * PAGE;
     assert!(ended.contains(&opened), "{opened} after {real_full:?}");

@@ -1,5 +1,5 @@
-//! What Kubernetes keeps, on the stage: who writes what, what takes the room, who talks to whom, and a value that is
-//! read and changed.
+//! Browser tests of the views of Kubernetes' data in etcd: the write log, the treemap, the callers
+//! view and the value inspector.
 
 use etcd_lab_tests::browser::{Key, Lab};
 use serde_json::json;
@@ -8,7 +8,7 @@ fn row(key: &str) -> String {
     format!("[data-testid=ledger] [data-key^='/registry/{key}']")
 }
 
-/// Who has asked for the newest write of keys that begin so.
+/// The component that made the newest write to a key with this prefix.
 fn writer(lab: &Lab, key: &str) -> String {
     let script =
         format!("return [...document.querySelectorAll(\"{}\")].at(-1)?.dataset.by", row(key));
@@ -20,7 +20,7 @@ fn pressed(lab: &Lab, testid: &str) -> bool {
 }
 
 #[test]
-fn a_full_ledger_stays_at_its_end_on_a_slow_machine_until_somebody_scrolls_back() {
+fn a_full_write_log_follows_new_rows_on_a_slow_cpu_until_scrolled_up() {
     let Some(lab) = Lab::start() else { return };
     lab.resize(1366, 768);
     lab.open("?scene=kubeadm");
@@ -35,7 +35,7 @@ fn a_full_ledger_stays_at_its_end_on_a_slow_machine_until_somebody_scrolls_back(
     lab.until("as many writes as are kept", || {
         lab.count(&row("")) == frame::kubernetes::WRITES_MAX
     });
-    // Then the browser lays the rows out before the page has scrolled after them.
+    // With a throttled CPU, the browser lays out new rows before the page has scrolled to them.
     lab.cdp("Emulation.setCPUThrottlingRate", json!({"rate": 4}));
     deploy("first");
     lab.cdp("Emulation.setCPUThrottlingRate", json!({"rate": 1}));
@@ -54,7 +54,7 @@ fn a_full_ledger_stays_at_its_end_on_a_slow_machine_until_somebody_scrolls_back(
 }
 
 #[test]
-fn a_deployment_is_seen_as_the_writes_of_many() {
+fn a_deployment_appears_as_writes_by_several_components() {
     let Some(lab) = Lab::start() else { return };
     lab.resize(1366, 768);
     lab.open("?scene=kubeadm");
@@ -72,7 +72,7 @@ fn a_deployment_is_seen_as_the_writes_of_many() {
     assert_eq!(lab.count(&row("leases/")), 0);
     lab.click("[data-testid=registry-leases]");
     lab.until("leases", || lab.count(&row("leases/")) > 0);
-    // What goes past the API server has a column of its own.
+    // Writes that bypass the API server have a separate column.
     let etcdctl = "etcdctl --endpoints https://127.0.0.1:2379 --cacert /etc/kubernetes/pki/etcd/ca.crt \
                    --cert /etc/kubernetes/pki/etcd/server.crt --key /etc/kubernetes/pki/etcd/server.key";
     lab.exec_api(&format!("{etcdctl} put /registry/configmaps/default/odd hello"));
@@ -83,7 +83,7 @@ fn a_deployment_is_seen_as_the_writes_of_many() {
 
     lab.click("[data-testid=registry-map]");
     lab.until("an area for pods", || lab.count(".room [data-name=pods]") == 1);
-    // There are few of them, and each says a lot.
+    // Pods are few but large, so their area grows when it shows bytes.
     let room = || {
         let script = "const box = document.querySelector('.room [data-name=pods]').getBBox();
                       return box.width * box.height";
@@ -104,7 +104,7 @@ fn a_deployment_is_seen_as_the_writes_of_many() {
 }
 
 #[test]
-fn a_value_is_read_in_clear_and_changed_by_hand() {
+fn an_unencrypted_value_can_be_read_and_edited() {
     let Some(lab) = Lab::start() else { return };
     lab.resize(390, 844);
     lab.open("?scene=kubeadm");
@@ -134,7 +134,7 @@ fn a_value_is_read_in_clear_and_changed_by_hand() {
 }
 
 #[test]
-fn an_encrypted_value_is_sealed_for_whoever_reads_etcd() {
+fn an_encrypted_value_is_unreadable_in_etcd() {
     let Some(lab) = Lab::start() else { return };
     lab.open("?scene=api-server");
     lab.exec_api(

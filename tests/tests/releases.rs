@@ -1,12 +1,12 @@
-//! Which release of etcd a visitor gets: an address that names one has it, and whoever has chosen none is
-//! offered the newest, once.
+//! Tests which etcd release a visitor gets. A URL that names a release selects it, and a visitor
+//! who has not chosen one is offered the newest once.
 
 use etcd_lab_tests::browser::Lab;
 use etcd_lab_tests::person::{enter_ok, leader};
 use frame::{PROFILE_OF_TODAY, PROFILES};
 
 #[test]
-fn the_newest_release_is_offered_until_somebody_chooses() {
+fn the_newest_release_is_offered_until_the_visitor_chooses() {
     assert_eq!(PROFILES.last(), Some(&PROFILE_OF_TODAY));
     let Some(lab) = Lab::start() else { return };
     let offers = || lab.count("[data-testid=offer]");
@@ -21,7 +21,7 @@ fn the_newest_release_is_offered_until_somebody_chooses() {
     leader(&lab);
     lab.until("an offer", || offers() == 1);
     lab.click("[data-testid=offer-take]");
-    // The page begins anew.
+    // The page reloads.
     let profile = || lab.eval("return window.etcdlab?.state()?.profile ?? null");
     lab.until("the newest release", || profile() == PROFILE_OF_TODAY);
     leader(&lab);
@@ -42,7 +42,7 @@ fn the_newest_release_is_offered_until_somebody_chooses() {
 }
 
 #[test]
-fn who_keeps_the_release_is_not_asked_again() {
+fn a_declined_release_offer_is_not_repeated() {
     let Some(lab) = Lab::start() else { return };
     lab.open("");
     leader(&lab);

@@ -1,4 +1,4 @@
-//! Scenes on the page, and its front door.
+//! Browser tests of scenes and the scene picker.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -8,7 +8,7 @@ use etcd_lab_tests::part::one_of;
 use lab::InProcess;
 use serde_json::json;
 
-/// When the runs are compared: all scenes are long over by then.
+/// The virtual time at which runs are compared. Every scene's script has finished long before.
 const UNTIL_MS: u64 = 60_000;
 
 fn scenes() -> Vec<frame::Scene> {
@@ -34,7 +34,7 @@ fn native_hash(scene: &frame::Scene) -> String {
 #[test]
 fn a_scene_is_the_same_run_on_the_page_as_natively() {
     let Some(page) = Lab::start() else { return };
-    // Where nothing has happened there is no run to compare.
+    // A scene without a script has no run to compare.
     let all = scenes().into_iter().filter(|scene| !scene.script.is_empty());
     for scene in all.step_by(one_of(7)) {
         page.open(&format!("?scene={}", scene.name));
@@ -46,7 +46,7 @@ fn a_scene_is_the_same_run_on_the_page_as_natively() {
 }
 
 #[test]
-fn the_front_door_leads_to_other_clusters_and_back_to_their_start() {
+fn the_scene_picker_opens_other_clusters_and_restarts_them() {
     let Some(page) = Lab::start() else { return };
     let address = || page.eval("return location.search").as_str().unwrap_or_default().to_owned();
     let members = |count: usize| {

@@ -1,5 +1,5 @@
-//! What etcd promises, under random faults and membership changes with clients of the whole API; and
-//! a member's disk under `kill -9`. Native and fast.
+//! Native simulation tests: etcd's guarantees under random faults and membership changes, with
+//! clients that use the whole API, and durability under `kill -9`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
@@ -14,7 +14,7 @@ use lab::{
 
 const SECOND_US: u64 = 1_000_000;
 
-/// Simulates all runs on all cores; reports in their order.
+/// Runs the simulations on all cores and returns the reports in input order.
 fn simulate_all(runs: Vec<SimOptions>) -> Vec<SimReport> {
     let next = AtomicUsize::new(0);
     let (sender, receiver) = mpsc::channel();
@@ -38,12 +38,12 @@ fn simulate_all(runs: Vec<SimOptions>) -> Vec<SimReport> {
     reports.into_iter().map(|(_, report)| report).collect()
 }
 
-/// The same seeds for a time each.
+/// One run of `duration_us` per seed.
 fn seeds(seeds: RangeInclusive<u64>, duration_us: u64) -> Vec<SimOptions> {
     seeds.map(|seed| SimOptions::new(seed, duration_us)).collect()
 }
 
-/// What failed, a line for each.
+/// One line per failed run.
 fn failures(reports: &[SimReport]) -> Vec<String> {
     let failed = reports.iter().filter(|report| !report.failures.is_empty());
     failed.map(|report| format!("seed {}: {:?}", report.seed, report.failures)).collect()
@@ -77,7 +77,7 @@ fn eighty_seeds_of_clients_faults_and_membership_changes_break_nothing() {
     for (what, times) in happened {
         assert!(times > 20, "hardly any {what}: {times}");
     }
-    // Every operation that a client has succeeds somewhere.
+    // Every kind of client operation succeeds in at least one run.
     let names: BTreeSet<&str> = reports.iter().flat_map(|r| r.ops.keys().copied()).collect();
     for name in names {
         let done: u64 = reports.iter().filter_map(|r| r.ops.get(name)).map(|op| op.done).sum();
@@ -95,14 +95,14 @@ fn a_rolling_upgrade_under_faults_loses_nothing() {
 }
 
 #[test]
-fn a_simulated_run_repeats_itself() {
+fn a_simulated_run_is_deterministic() {
     for seed in 3..=8 {
         let options = SimOptions::new(seed, 10 * SECOND_US);
         assert_eq!(simulate(options), simulate(options), "seed {seed}");
     }
 }
 
-/// How many seeds each checker (or the liveness check) found something in.
+/// Counts, for each checker and the liveness check, the seeds in which it reported a failure.
 fn who_fired(reports: &[SimReport]) -> BTreeMap<String, u32> {
     let mut fired = BTreeMap::new();
     for report in reports {
@@ -116,14 +116,14 @@ fn who_fired(reports: &[SimReport]) -> BTreeMap<String, u32> {
     fired
 }
 
-/// `NAME at TIME: TEXT`, or `liveness: TEXT`.
+/// Extracts the checker's name from `NAME at TIME: TEXT` or `liveness: TEXT`.
 fn checker_of(failure: &str) -> &str {
     let before = failure.split(':').next().unwrap_or_default();
     before.split(" at ").next().unwrap_or_default()
 }
 
 #[test]
-fn planted_faults_are_caught() {
+fn injected_faults_are_caught() {
     let (linearizable, leases, watches) =
         ("linearizable history", "lease rules", "watch guarantees");
     let plants: [(Planted, &[&str]); 10] = [
@@ -157,7 +157,7 @@ fn planted_faults_are_caught() {
     }
 }
 
-/// Each bug with a seed that finds it and the property that is broken first or among the first.
+/// Each injected bug, a seed that exposes it, and a checker that must report it (empty for any).
 const PLANTED_BUGS: [(PlantedBug, u64, &str); 10] = [
     (PlantedBug::AckBeforeSync, 3, ""),
     (PlantedBug::VoteBeforeSync, 340, "one leader per term"),
@@ -172,7 +172,7 @@ const PLANTED_BUGS: [(PlantedBug, u64, &str); 10] = [
 ];
 
 #[test]
-fn planted_bugs_of_a_member_are_found() {
+fn injected_member_bugs_are_found() {
     for (bug, seed, expected) in PLANTED_BUGS {
         let planted = Some(Planted::Member(bug));
         let report = simulate(SimOptions { planted, ..SimOptions::new(seed, 30 * SECOND_US) });
@@ -180,14 +180,14 @@ fn planted_bugs_of_a_member_are_found() {
         println!("{}: seed {seed}: {fired:?}", bug.name());
         assert!(!report.failures.is_empty(), "{} is not found by seed {seed}", bug.name());
         assert!(expected.is_empty() || fired.contains_key(expected), "{bug:?}: {fired:?}");
-        // Without the bug that run is in order.
+        // The same run passes without the bug.
         let well = simulate(SimOptions::new(seed, 30 * SECOND_US));
         assert!(well.failures.is_empty(), "seed {seed}: {:?}", well.failures);
     }
 }
 
 #[test]
-fn members_on_machines_survive_what_operators_do() {
+fn members_on_machines_survive_operator_actions() {
     let mut runs: Vec<SimOptions> = seeds(1..=24, 30 * SECOND_US);
     runs.extend(seeds(25..=36, 40 * SECOND_US));
     for options in &mut runs {
@@ -205,7 +205,7 @@ fn members_on_machines_survive_what_operators_do() {
     }
 }
 
-/// Each planted fault with the first seed that finds it on machines.
+/// Each injected bug and the first seed that exposes it on machines.
 const FOUND_BY: [(&str, u64); 27] = [
     ("lying-disk", 2),
     ("tampered-entry", 1),
@@ -237,7 +237,7 @@ const FOUND_BY: [(&str, u64); 27] = [
 ];
 
 #[test]
-fn every_planted_fault_is_found_on_machines() {
+fn every_injected_bug_is_found_on_machines() {
     let all = Planted::all();
     let known: Vec<&str> = all.iter().map(|(name, _)| name.as_str()).collect();
     assert_eq!(FOUND_BY.map(|(name, _)| name).to_vec(), known);
@@ -248,7 +248,7 @@ fn every_planted_fault_is_found_on_machines() {
     for ((name, seed), report) in FOUND_BY.iter().zip(simulate_all(planted.collect())) {
         assert!(!report.failures.is_empty(), "{name} is not found by seed {seed}");
     }
-    // Without a fault those runs are in order.
+    // The same runs pass without the bugs.
     let mut seeds = FOUND_BY.map(|(_, seed)| seed).to_vec();
     seeds.sort_unstable();
     seeds.dedup();
@@ -256,7 +256,7 @@ fn every_planted_fault_is_found_on_machines() {
     assert!(failed.is_empty(), "{}", failed.join("\n"));
 }
 
-/// A cluster of three that has settled, with the disks as given.
+/// A settled three-member cluster. With `torn`, a crash may leave a torn write.
 fn settled(seed: u64, torn: bool) -> InProcess {
     let options = SessionOptions { seed, ..SessionOptions::default() };
     let world = WorldOptions { crash_keeps_torn_tail: torn, ..WorldOptions::new(seed) };
@@ -273,7 +273,7 @@ fn all_members(run: &mut InProcess, kind: Kind) {
     }
 }
 
-/// `kill -9` for all at one instant, then a start of all, and time to settle.
+/// Kills all members at the same instant, restarts them, and lets the cluster settle.
 fn crash_and_start(run: &mut InProcess) {
     all_members(run, Kind::Kill);
     all_members(run, Kind::Start);
@@ -282,7 +282,7 @@ fn crash_and_start(run: &mut InProcess) {
     assert!(run.lab().world().is_settled(None), "not settled 10 s after all had crashed");
 }
 
-/// Whether `get` through that member finds a value, by what etcdctl prints.
+/// The output of `etcdctl get` through the member on this port.
 fn get(run: &mut InProcess, port: u16, key: &str) -> String {
     let until = run.lab().now() + 10 * SECOND_US;
     let line = format!("etcdctl --endpoints=127.0.0.1:{port} get {key}");
@@ -295,7 +295,7 @@ fn frame(run: &InProcess) -> Frame {
     run.lab().frame(&run.statuses(), 0)
 }
 
-/// Bytes that a crash would leave, on each member's disk.
+/// The synced bytes on each member's disk.
 fn durable_bytes(run: &InProcess) -> Vec<u64> {
     frame(run).members.iter().map(|m| m.disk_bytes - m.disk_unsynced_bytes).collect()
 }
@@ -313,7 +313,7 @@ fn an_acknowledged_put_outlives_kill_9_of_all_members() {
             let put = run.exec("etcdctl put name Alice", until);
             assert_eq!(put, Some((0, "OK\n".to_owned())), "seed {seed}");
             let before = frame(&run).members.iter().map(|m| m.term).max();
-            // Not a moment for anything else to reach a disk.
+            // Crash immediately, so that nothing more is synced.
             crash_and_start(&mut run);
             let after = frame(&run).members.iter().map(|m| m.term).max();
             assert!(after > before, "seed {seed}: no election, so nothing was started anew");
@@ -327,25 +327,25 @@ fn an_acknowledged_put_outlives_kill_9_of_all_members() {
     }
 }
 
-/// What became of a put that was under way when all members were killed.
+/// The outcome of a put that was in flight when all members were killed.
 #[derive(Debug)]
 struct Fate {
     /// It had been acknowledged before the crash.
     acknowledged: bool,
-    /// Its client heard OK at all: it may have come to its member only after the start.
+    /// The client received OK at some point, possibly because the put arrived after the restart.
     heard_ok: bool,
-    /// A disk held more for sure than before the put, whatever it was.
+    /// Some member synced more bytes after the put was entered, not necessarily the put's.
     durable: bool,
-    /// Bytes that were written after the put was entered and that the crash may take.
+    /// Bytes written since the put was entered that the crash may lose.
     unsynced_bytes: u64,
     value: String,
 }
 
-/// How long a put is followed, instant by instant: it takes about 30 ms.
+/// The period in which crash points are tried. A put takes about 30 ms.
 const WATCHED_US: u64 = 60_000;
 
-/// Enters a put, runs `events` instants on, kills all, starts all, looks. None: that would be
-/// later than [`WATCHED_US`].
+/// Enters a put, advances `events` instants, kills and restarts all members, and reads the key.
+/// Returns `None` if the crash would come after [`WATCHED_US`].
 fn crash_during_put(seed: u64, torn: bool, events: usize) -> Option<Fate> {
     let mut run = settled(seed, torn);
     let (durable_before, unsynced_before) = (durable_bytes(&run), unsynced_bytes(&run));
@@ -387,7 +387,8 @@ fn a_put_killed_at_any_instant_is_lost_while_unsynced_and_kept_once_acknowledged
             let there = fate.value == "name\nAlice\n";
             assert!(there || fate.value.is_empty(), "seed {seed}, {events} events: {fate:?}");
             assert!(there || !fate.heard_ok, "seed {seed}: lost after {events}: {fate:?}");
-            // A torn tail may hold the whole record: only then may it come back from nothing.
+            // An unsynced, unacknowledged put may survive only in a torn tail that holds its whole
+            // record.
             let explained = fate.heard_ok || fate.durable || (torn && fate.unsynced_bytes > 0);
             assert!(explained || !there, "seed {seed}: from nowhere after {events}: {fate:?}");
         }
@@ -399,7 +400,7 @@ fn a_put_killed_at_any_instant_is_lost_while_unsynced_and_kept_once_acknowledged
              {lost} lost the unsynced put, {kept} came after its acknowledgement",
             fates.len()
         );
-        // A crash may also happen to keep all of it.
+        // With torn writes, a crash may happen to keep everything, so count across seeds.
         lost_to_tears += if torn { lost } else { 0 };
         assert!(torn || lost > 0, "seed {seed}: no crash came between write and sync: {fates:?}");
         assert!(kept > 0, "seed {seed}: no crash came after the acknowledgement: {fates:?}");

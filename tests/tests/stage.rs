@@ -1,4 +1,5 @@
-//! The stage: what is large, what is said, where keys go, and that the picture never vanishes.
+//! Browser tests of the main view: layout at all screen sizes, the headline, keyboard focus, and
+//! the diagram's animations.
 
 use std::time::Duration;
 
@@ -35,14 +36,14 @@ fn a_command_typed_after_any_press_goes_to_the_console() {
         assert_eq!(lab.count("dialog[open]"), 0, "after {press}");
         lab.chord(Key::Control, "u");
     }
-    // In the picture the same letters are shortcuts.
+    // Outside the console, the same letters are shortcuts.
     lab.type_keys(Key::Escape + "e");
     lab.until("the cheat sheet", || lab.count("dialog[open]") == 1);
     lab.assert_clean();
 }
 
 #[test]
-fn a_lessons_next_step_and_its_answers_leave_the_keys_to_the_console() {
+fn lesson_buttons_leave_keyboard_input_to_the_console() {
     let Some(lab) = Lab::start() else { return };
     lab.open("?lesson=v1&step=again");
     lab.until("the question", || {
@@ -68,7 +69,7 @@ fn a_laptop_shows_a_member_in_full_and_eight_lines_of_the_log() {
         const pane = facts.closest('.pane').getBoundingClientRect();
         return Math.max(0, Math.round(facts.getBoundingClientRect().bottom - pane.bottom))";
     assert_eq!(lab.eval(below), json!(0), "pixels of a member's facts that are cut off");
-    // The log is beside the members, or has a tab of its own.
+    // The log is either beside the members or in a separate tab.
     lab.eval("document.querySelector('[data-testid=side-events]')?.click()");
     let lines = "const line = document.querySelector('[data-testid=event-log] li');
         return Math.floor(line.parentNode.clientHeight / line.clientHeight)";
@@ -77,7 +78,7 @@ fn a_laptop_shows_a_member_in_full_and_eight_lines_of_the_log() {
 }
 
 #[test]
-fn the_leader_of_the_majority_keeps_the_headline_through_a_cut() {
+fn the_headline_shows_the_quorums_leader_during_a_partition() {
     let Some(lab) = Lab::start() else { return };
     lab.open("?members=5&seed=1");
     leader(&lab);
@@ -91,7 +92,7 @@ fn the_leader_of_the_majority_keeps_the_headline_through_a_cut() {
     lab.until("both sides", || {
         words().contains("3 of 5: writes work") && words().contains("2 of 5: no writes")
     });
-    // The others go on asking for votes, in ever higher terms.
+    // The minority keeps campaigning in ever higher terms.
     for _ in 0..30 {
         assert!(leads(), "{}", lab.text(HEADLINE));
         std::thread::sleep(Duration::from_millis(100));
@@ -105,7 +106,8 @@ fn the_leader_of_the_majority_keeps_the_headline_through_a_cut() {
     lab.assert_clean();
 }
 
-/// The picture's height and the console's, in CSS pixels, and the lines that the console shows.
+/// The heights of the diagram and the console in CSS pixels, and the number of visible console
+/// lines.
 fn sizes(lab: &Lab) -> [u64; 3] {
     let sizes = lab.eval(
         "const high = (css) => Math.round(document.querySelector(css).getBoundingClientRect().height);
@@ -117,12 +119,13 @@ fn sizes(lab: &Lab) -> [u64; 3] {
 }
 
 #[test]
-fn the_picture_and_the_console_have_their_room_at_any_size_and_zoom() {
+fn the_diagram_and_console_have_enough_space_at_any_size_and_zoom() {
     let Some(lab) = Lab::start() else { return };
     lab.open("?seed=1");
     leader(&lab);
     lab.click("[data-testid=invite-close]");
-    // Phones, tablets, laptops and projectors, upright and not; 683 x 384 is a laptop at 200 %.
+    // Phones, tablets, laptops and projectors, in portrait and landscape. 683 x 384 is a laptop at
+    // 200% zoom.
     for (width, height) in [
         (320, 480),
         (320, 568),
@@ -157,7 +160,7 @@ fn the_picture_and_the_console_have_their_room_at_any_size_and_zoom() {
         let wide = lab.eval("return document.scrollingElement.scrollWidth").as_u64();
         assert!(wide <= Some(u64::from(width)), "{seen}: {wide:?} wide");
     }
-    // Who presents from an enlarged page has a picture too, and a way back.
+    // Presentation mode on a zoomed page still shows the diagram and the button to leave.
     lab.resize(1366, 768);
     lab.click("[data-testid=present]");
     lab.resize(683, 384);
@@ -189,7 +192,7 @@ fn a_phone_with_its_keyboard_open_still_shows_every_member() {
 }
 
 #[test]
-fn a_tap_on_a_phone_brings_the_verbs_of_a_member() {
+fn tapping_a_member_on_a_phone_shows_its_actions() {
     let Some(lab) = Lab::start() else { return };
     lab.resize(390, 844);
     lab.open("?lesson=r1");
@@ -199,7 +202,7 @@ fn a_tap_on_a_phone_brings_the_verbs_of_a_member() {
     lab.click(&person::member(&first));
     lab.click("[data-testid=act-kill]");
     person::wait_for_status(&lab, &first, "stopped");
-    // The way on is where the learner is.
+    // The Next button is available in the current tab.
     lab.click("[data-testid=onward-next]");
     lab.until("the next step", || {
         lab.attribute("[data-testid=lesson] .lesson-body", "data-step").as_deref() != Some("kill")
@@ -208,7 +211,7 @@ fn a_tap_on_a_phone_brings_the_verbs_of_a_member() {
 }
 
 #[test]
-fn the_keys_lose_a_lessons_filter_with_its_step() {
+fn a_lessons_key_filter_is_cleared_when_its_step_is_left() {
     let Some(lab) = Lab::start() else { return };
     lab.open("?seed=1");
     leader(&lab);
@@ -219,7 +222,7 @@ fn the_keys_lose_a_lessons_filter_with_its_step() {
     let status = || lab.text("[data-testid=keys-status]");
     lab.until("what begins so", || status().starts_with("1 of 6 keys begins with name"));
     let prefix = || lab.eval("return document.querySelector('[data-testid=keys-prefix]').value");
-    // Left for good, or put aside.
+    // Either leave the lesson or switch to the lesson list.
     for way in ["lesson-leave", "lessons-button"] {
         lab.open("?lesson=v1");
         lab.until("the lesson's keys", || lab.count("[data-testid=keys-prefix]") == 1);
@@ -251,7 +254,7 @@ fn the_log_stays_at_its_end_when_its_pane_changes() {
         lab.resize(width, height);
         lab.until("the newest entry in sight", || lab.eval(newest) == json!(true));
     }
-    // Out of sight and back.
+    // Switch to another tab and back.
     lab.click("[data-testid=side-members]");
     enter_ok(&lab, "etcdctl put z 1");
     lab.click("[data-testid=side-log]");
@@ -260,11 +263,11 @@ fn the_log_stays_at_its_end_when_its_pane_changes() {
 }
 
 #[test]
-fn a_write_is_told_in_order_and_nobody_waits_for_it() {
+fn a_write_is_replayed_in_order_without_blocking_the_console() {
     let Some(lab) = Lab::start_in_motion() else { return };
     lab.open("?seed=1");
     leader(&lab);
-    // What is drawn of the client's own call, and how many have the entry, at each change.
+    // On each change, record the state of the client's call and whether a quorum has the entry.
     lab.eval(
         "window.told = [];
          new MutationObserver(() => {
@@ -276,14 +279,14 @@ fn a_write_is_told_in_order_and_nobody_waits_for_it() {
     );
     lab.eval("window.told.length = 0");
     assert_eq!(enter_ok(&lab, "etcdctl put name Alice"), "OK\n");
-    // The picture may show the end for a moment before it tells the story from its start.
+    // The diagram may briefly show the final state before the replay starts.
     lab.until("the story in its order", || {
         let told: Vec<String> = serde_json::from_value(lab.eval("return told")).expect("texts");
         let at = |what: &str| told.iter().rposition(|now| now == what);
         let (open, counted) = (at("\u{2026} open"), at("\u{2026} closed"));
         open.is_some() && open < counted && counted < at("\u{2713} closed")
     });
-    // The next command ends it at once.
+    // The next command ends the replay immediately.
     lab.click("[data-testid=again]");
     lab.until("the story again", || lab.text(".picture .call").starts_with('\u{2026}'));
     assert_eq!(enter_ok(&lab, "echo now"), "now\n");
@@ -292,7 +295,7 @@ fn a_write_is_told_in_order_and_nobody_waits_for_it() {
 }
 
 #[test]
-fn panes_can_be_moved_and_stay_so() {
+fn pane_sizes_can_be_changed_and_survive_a_reload() {
     let Some(lab) = Lab::start() else { return };
     lab.resize(1366, 768);
     lab.open("?seed=1");
@@ -302,7 +305,7 @@ fn panes_can_be_moved_and_stay_so() {
     let before = width();
     tab_to(&lab, ".splitter.of-stage");
     lab.type_keys(TypingData::from("") + Key::Right + Key::Right + Key::Right);
-    // Three steps of two percent each; the drawing follows them.
+    // Three steps of 2% each. Rendering may lag behind them.
     let percent = || lab.attribute(".splitter.of-stage", "aria-valuenow");
     lab.until("all three steps", || percent().as_deref() == Some("62"));
     lab.until("a wider stage", || width() > before);
@@ -313,7 +316,7 @@ fn panes_can_be_moved_and_stay_so() {
     lab.assert_clean();
 }
 
-/// As a teacher does it: two keys of a remote, and nothing typed.
+/// A presenter uses only the two keys of a remote and types nothing.
 #[test]
 fn a_demonstration_is_shown_with_a_remote() {
     let Some(lab) = Lab::start() else { return };
@@ -345,9 +348,9 @@ fn a_demonstration_is_shown_with_a_remote() {
 }
 
 #[test]
-fn nothing_moves_once_the_page_is_drawn_and_no_message_is_drawn_twice() {
+fn the_layout_does_not_shift_and_no_message_is_drawn_twice() {
     let Some(lab) = Lab::start_in_motion() else { return };
-    // Each place that the picture has had, from the first one on.
+    // Record every position of the diagram, from the first frame on.
     let source = "window.tops = [];
         const look = () => {
             const picture = window.etcdlab && document.querySelector('.picture svg');
@@ -364,7 +367,7 @@ fn nothing_moves_once_the_page_is_drawn_and_no_message_is_drawn_twice() {
         lab.count("[data-testid=invite]") + lab.count("[data-testid=offer]") == 2
     });
     assert_eq!(lab.eval("return window.tops.length"), json!(1));
-    // At the speed that follows what happens, question and answer fly once each.
+    // At `auto` speed, the request and the response are each animated once.
     lab.act(json!({"kind": "speed", "value": "auto"}));
     lab.eval(
         "window.flown = [];
@@ -379,7 +382,7 @@ fn nothing_moves_once_the_page_is_drawn_and_no_message_is_drawn_twice() {
     let flown: Vec<String> = serde_json::from_value(lab.eval("return flown")).expect("titles");
     let flown: Vec<String> = flown.into_iter().filter(|now| !now.is_empty()).collect();
     assert_eq!(flown, ["client to m1: client request", "m1 to client: client reply"]);
-    // The leader's heartbeats can be put off.
+    // The leader's heartbeats can be hidden.
     lab.click(".seen");
     lab.until("a quiet picture", || lab.count(".flight") == 0);
     lab.eval("window.seen = 0; setInterval(() => { seen += document.querySelectorAll('.flight').length; }, 20)");

@@ -1,5 +1,5 @@
-//! What etcd's authors expect of the v2 tool on a cluster of three, read in place: each line of the
-//! table is a session of its own. A member stops as `lab stop` stops it.
+//! Checks the v2 etcdctl on a three-member cluster against expectations from etcd's own tests, read
+//! from an external file. Each row runs in a fresh session. Members are stopped with `lab stop`.
 
 use lab::{InProcess, Lab, SessionOptions};
 use serde_json::Value;
@@ -26,7 +26,7 @@ fn command(argv: &Value) -> String {
     format!("ETCDCTL_API=2 etcdctl {}", quoted.collect::<Vec<_>>().join(" "))
 }
 
-/// What is wrong with an output. Each text must be in a line after the one before.
+/// Returns the mismatch, if any. Each expected text must be on a later line than the previous one.
 fn judge(step: &Value, code: i32, output: &str) -> Option<String> {
     let mut lines = output.lines();
     let texts = step["expect_lines_in_order"].as_array().into_iter().flatten();
@@ -40,7 +40,7 @@ fn judge(step: &Value, code: i32, output: &str) -> Option<String> {
     (fails != (code != 0)).then(|| format!("status {code}"))
 }
 
-/// Plays one case; gives the number of steps and what was wrong.
+/// Runs one case and returns the number of steps and the mismatches.
 fn play(case: &Value) -> (usize, Vec<String>) {
     let mut session = session();
     let mut wrong = Vec::new();
@@ -72,7 +72,7 @@ fn play(case: &Value) -> (usize, Vec<String>) {
 }
 
 #[test]
-fn the_v2_tool_does_what_etcd_s_own_tests_expect() {
+fn etcdctl_v2_meets_the_expectations_of_upstream_tests() {
     let Some(text) = test_support::external("etcdctl/ctl_v2_expectations.jsonl") else { return };
     let rows = text.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
     let (mut cases, mut steps, mut wrong) = (0, 0, Vec::new());

@@ -1,6 +1,6 @@
-//! What etcd's authors expect of the v3 tool, read in place: each line of the table is a session of its
-//! own, of one member unless it says otherwise. What is typed comes through a pipe; a command that would
-//! go on is ended after two seconds.
+//! Checks the v3 etcdctl against expectations from etcd's own tests, read from an external file.
+//! Each row runs in a fresh three-member session. Interactive input is piped in, and a command that
+//! would keep running is stopped after two seconds.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,7 @@ const PAGE_BYTES: i64 = 4_096;
 struct Play {
     session: InProcess,
     bound: BTreeMap<String, String>,
-    /// Of all members, where there are several; else the tool's own.
+    /// All members' endpoints for multi-member cases. Empty for etcdctl's default.
     endpoints: String,
 }
 
@@ -30,17 +30,17 @@ impl Play {
         let pages =
             case["cluster"]["quota_backend_bytes"].as_str().and_then(|t| t.split(' ').next());
         let options = SessionOptions {
-            // As etcd's own tests have, where they do not say.
+            // The default cluster size of etcd's own tests.
             members: 3,
             quota_backend_bytes: pages.map_or(0, |n| n.parse::<i64>().expect("pages") * PAGE_BYTES),
             profile: profile.to_string(),
             ..SessionOptions::default()
         };
-        // Those that are about several members ask all of them.
+        // Cases that specify a cluster size use all endpoints.
         let asks_all = case["cluster"]["size"].is_u64();
         let mut session = InProcess::new(Lab::new(options).expect("a session"));
         session.run_to_first_leader(60_000_000).expect("a leader");
-        // Members that have been connected for five seconds may be changed (M4).
+        // etcd allows membership changes only after peers have been connected for five seconds.
         session.run_until(session.lab().now() + 7_000_000);
         let mut play = Play { session, bound: BTreeMap::new(), endpoints: String::new() };
         if asks_all {
@@ -67,7 +67,7 @@ impl Play {
     }
 
     fn fill(&self, text: &str) -> String {
-        // Longer names first: one may begin another.
+        // Longer names first, because one may be a prefix of another.
         self.bound
             .iter()
             .rev()
@@ -102,7 +102,7 @@ impl Play {
         }
     }
 
-    /// Who leads, and somebody who does not.
+    /// Binds the endpoints and ids of the leader and of one follower.
     fn look_for_leader(&mut self) {
         let (_, out) = self.exec("etcdctl endpoint status --cluster");
         for line in out.lines() {
@@ -120,7 +120,7 @@ impl Play {
 
     fn bind(&mut self, step: &Value, output: &str) {
         for (name, pattern) in step["bind_regex"].as_object().into_iter().flatten() {
-            // All of them are a hexadecimal number between two texts.
+            // Every pattern captures a hexadecimal number between two literals.
             let pattern = pattern.as_str().expect("a pattern").trim_start_matches('^');
             let (before, rest) = pattern.split_once('(').expect("a group");
             let after = rest.split_once(')').expect("a group").1;
@@ -133,7 +133,8 @@ impl Play {
         }
     }
 
-    /// What is wrong with an output. Each text must be in a line after the one before.
+    /// Returns the mismatch, if any. Each expected text must be on a later line than the previous
+    /// one.
     fn judge(&self, step: &Value, code: i32, output: &str) -> Option<String> {
         let mut lines = output.lines();
         for text in texts(step, "expect_lines_in_order").chain(step["expect_substring"].as_str()) {
@@ -160,14 +161,14 @@ impl Play {
             return None;
         }
         let fails = step["exit_nonzero"].as_bool().unwrap_or(false);
-        // etcd's tests look at what is said, and not at the status beside it.
+        // etcd's tests check the error message but not the exit status.
         if !fails && texts(step, "expect_lines_in_order").any(|text| text.contains("Error")) {
             return None;
         }
         (fails != (code != 0)).then(|| format!("status {code}"))
     }
 
-    /// One step; the error is what is wrong.
+    /// Runs one step. The error describes the mismatch.
     fn step(&mut self, step: &Value) -> Result<(), String> {
         if let Some(s) = step["advance_seconds"].as_u64() {
             self.exec(&format!("sleep {s}"));
@@ -186,7 +187,7 @@ impl Play {
             return if out.contains(text) { Ok(()) } else { Err(format!("{line}: {out}")) };
         }
         if step.get("http_get").is_some() {
-            // The console has nothing that fetches a page; member's own tests look at /health.
+            // Skip HTTP steps. The tests of crate `member` cover `/health`.
             return Ok(());
         }
         if let Some(file) = step["corrupt_file"].as_str() {
@@ -227,7 +228,7 @@ impl Play {
         wrong.map_or(Ok(()), |why| Err(format!("{line}: {why} in\n{output}")))
     }
 
-    /// What a command in the background has said by now.
+    /// Checks the current output of a background command.
     fn look_at(&mut self, step: &Value, name: &str) -> Result<(), String> {
         let (_, said) = self.exec(&format!("sleep 1; cat {name}"));
         let first = said.lines().next().unwrap_or_default().to_string();
@@ -248,7 +249,7 @@ impl Play {
 }
 
 #[test]
-fn the_v3_tool_does_what_etcd_s_own_tests_expect() {
+fn etcdctl_v3_meets_the_expectations_of_upstream_tests() {
     let Some(text) = test_support::external("etcdctl/ctl_v3_expectations.jsonl") else { return };
     let rows = text.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
     let rows: Vec<Value> = rows.filter(|row| row.get("steps").is_some()).collect();
@@ -265,13 +266,14 @@ fn the_v3_tool_does_what_etcd_s_own_tests_expect() {
             let mut play = Play::new(case, profile);
             for step in case["steps"].as_array().expect("steps") {
                 steps += 1;
-                // Three tests of etcd's in one row: the same URL is given to several members.
+                // This row combines three etcd tests that use the same peer URL, so each needs a
+                // fresh cluster.
                 if case["name"] == "member list/add/update/remove" {
                     play = Play::new(case, profile);
                 }
                 if let Err(why) = play.step(step) {
                     wrong.push(format!("{profile} {}: {why}", case["name"]));
-                    // What follows rests on it.
+                    // The remaining steps depend on this one.
                     break;
                 }
             }

@@ -1,6 +1,6 @@
-//! The page in other words than English. With a language that no one speaks, accented, longer and in
-//! brackets, whatever is drawn without brackets is a text that nobody passed through `say` or `fill`; and
-//! on a phone nothing of it is cut off. Then the choice of a language, as a person makes it.
+//! Browser tests of localisation. The pseudo-locale makes texts accented, longer and bracketed, so
+//! any unbracketed text has bypassed `say` and `fill`. No text may be clipped on a phone. Also
+//! tests the language selector.
 
 use std::collections::BTreeSet;
 
@@ -8,8 +8,8 @@ use etcd_lab_tests::browser::{Key, Lab, TypingData};
 use etcd_lab_tests::person::{blocks, enter, enter_ok, leader, member, wait_for_status};
 use serde_json::{Value, json};
 
-/// Lists what people read or hear, in English letters outside of brackets. What `translate="no"` or `lang`
-/// marks is no text of the page: commands, names, values; lessons, drills, what the lab says.
+/// Lists visible or accessible text outside the pseudo-locale's brackets. Ignores elements marked
+/// with `translate="no"` or `lang`: commands, names, values, lessons, drills and the lab's output.
 const ENGLISH: &str = r#"
     const outside = (text) => {
         for (let before = ''; before !== text;) {
@@ -53,8 +53,7 @@ const ENGLISH: &str = r#"
     return found.filter((text) => !printed.some((output) => output.includes(text)));
 "#;
 
-/// Lists words that leave the page, or what holds them without a way to scroll there, and controls that lie
-/// over each other.
+/// Lists text that overflows the page or a non-scrolling container, and overlapping controls.
 const CUT_OFF: &str = r#"
     const found = [];
     if (document.documentElement.scrollWidth > innerWidth) found.push('the page scrolls sideways');
@@ -104,7 +103,7 @@ const CUT_OFF: &str = r#"
     return found;
 "#;
 
-/// What is wrong on the page as it is now, with the moment it was seen at.
+/// Collects the problems on the page, each labelled with the state in which it was found.
 struct Looking<'l> {
     lab: &'l Lab,
     found: BTreeSet<String>,
@@ -116,7 +115,7 @@ impl Looking<'_> {
         serde_json::from_value(self.lab.eval(script)).expect("a list of texts")
     }
 
-    /// On a phone, in every pane.
+    /// Checks the current state of the page. On a phone, checks every pane.
     fn look(&mut self, when: &str) {
         let tabs = if self.is_phone { self.lab.count("nav.tabs button") } else { 1 };
         for tab in 1..=tabs {
@@ -148,7 +147,7 @@ impl Looking<'_> {
     }
 }
 
-/// Goes through everything that the page can show.
+/// Visits every state of the page.
 fn walk(looking: &mut Looking) {
     let lab = looking.lab;
     lab.open("?seed=1&members=nine&v2=yes&language=en-XA");
@@ -245,7 +244,7 @@ fn dialogs(looking: &mut Looking) {
         lab.eval(close);
         lab.until("the dialog to close", || lab.count("dialog[open]") == 0);
     }
-    // On a phone its pane shows with the next drawing, and takes the caret then.
+    // On a phone, the console pane appears with the next render and can only then take the focus.
     looking.click("console-input");
     lab.eval("document.querySelector('[data-testid=console-input]').focus()");
     looking.wait("[data-testid=console-input]:focus");
@@ -264,7 +263,7 @@ fn dialogs(looking: &mut Looking) {
 }
 
 #[test]
-fn every_text_of_the_page_is_said_in_its_language_and_has_room_on_a_phone() {
+fn every_text_is_translated_and_fits_on_a_phone() {
     let Some(lab) = Lab::start() else { return };
     let mut looking = Looking { lab: &lab, found: BTreeSet::new(), is_phone: false };
     walk(&mut looking);
@@ -276,7 +275,7 @@ fn every_text_of_the_page_is_said_in_its_language_and_has_room_on_a_phone() {
 }
 
 #[test]
-fn a_planted_text_is_found() {
+fn an_injected_untranslated_text_is_found() {
     let Some(lab) = Lab::start() else { return };
     lab.resize(390, 844);
     lab.open("?seed=1&language=en-XA");
@@ -299,7 +298,7 @@ fn a_planted_text_is_found() {
     assert!(found.iter().any(|text| text.starts_with("after: cut off: \u{27e6}õ")), "{found:?}");
 }
 
-/// Chooses a language in the header's list.
+/// Selects a language in the header.
 fn choose(lab: &Lab, code: &str) {
     lab.eval(&format!(
         "const list = document.querySelector('[data-testid=language]');
@@ -315,7 +314,7 @@ fn spoken(lab: &Lab) -> Value {
 }
 
 #[test]
-fn a_chosen_language_is_for_page_and_lessons_and_changes_nothing_else() {
+fn the_chosen_language_applies_to_page_and_lessons_and_keeps_the_state() {
     let Some(lab) = Lab::start() else { return };
     lab.open("?seed=1");
     assert_eq!(spoken(&lab), json!("en"));
@@ -327,7 +326,7 @@ fn a_chosen_language_is_for_page_and_lessons_and_changes_nothing_else() {
     assert!(lab.text("[data-testid=member-table]").contains("Leader"));
     assert_eq!(enter_ok(&lab, "etcdctl get name --print-value-only"), "Alice\n");
     assert_eq!(lab.state()["members"][0]["status"], json!("running"), "the API stays as it is");
-    // The next visit, and a lesson that has the language.
+    // The choice persists on the next visit and applies to a translated lesson.
     lab.open("?lesson=v1&step=get");
     let title = "[data-testid=lesson-title]";
     lab.until("the lesson", || lab.count("[data-testid=lesson-goals] li") > 0);
@@ -341,7 +340,7 @@ fn a_chosen_language_is_for_page_and_lessons_and_changes_nothing_else() {
     choose(&lab, "en");
     lab.until("English", || lab.text(title) == "Read it back");
     assert_eq!((blocks(&lab), lab.count("[data-passed=true]")), (before, 1), "the step goes on");
-    // An address can ask for a language, and is believed until another is chosen.
+    // A language in the URL applies until the user selects another.
     lab.open("?seed=2&language=de");
     lab.until("German", || lab.text(button) == "Lektionen");
     let link = lab.eval("return etcdlab.link()");

@@ -1,18 +1,18 @@
-//! Each member lives in a worker and a wasm instance of its own, and a trap ends exactly that one.
+//! Each member runs in its own worker and wasm instance, and a trap kills only that member.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use etcd_lab_tests::browser::Lab;
 use serde_json::{Value, json};
 
-/// What the session says of a member's instance.
+/// The session's report on a member's wasm instance.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Instance {
     worker: String,
     number: String,
 }
 
-/// One instance for each running member; all of their batches must have been handled.
+/// The instance of each running member. Asserts that each has handled all batches sent to it.
 fn instances(lab: &Lab) -> BTreeMap<String, Instance> {
     let reports = lab.promise("window.etcdlab.workers()", vec![]);
     let reports = reports.as_array().expect("a list of reports");
@@ -31,8 +31,8 @@ fn instances(lab: &Lab) -> BTreeMap<String, Instance> {
     instances
 }
 
-/// The dedicated workers that the browser itself knows of, by its own ids. It has a name only for
-/// those that the page started, not for those that a worker did.
+/// The ids of the dedicated workers, according to the browser. It reports names only for workers
+/// that the page started, not for nested ones.
 fn browser_workers(lab: &Lab) -> BTreeSet<String> {
     let targets = lab.cdp("Target.getTargets", json!({"filter": [{"type": "worker"}]}));
     let targets = targets["targetInfos"].as_array().expect("a list of targets");
@@ -58,7 +58,8 @@ fn ok(lab: &Lab, line: &str) -> String {
     output
 }
 
-/// Traps m2 and brings it back; gives the instances before, without it, and after.
+/// Makes m2 trap and restarts it. Returns the instances before the trap, after it, and after the
+/// restart.
 fn trap_and_start(lab: &Lab) -> [BTreeMap<String, Instance>; 3] {
     lab.act(json!({"kind": "speed", "value": "max"}));
     lab.act(json!({"kind": "settle"}));
@@ -88,7 +89,7 @@ fn trap_and_start(lab: &Lab) -> [BTreeMap<String, Instance>; 3] {
 }
 
 #[test]
-fn a_trap_ends_exactly_its_own_worker_and_a_start_brings_a_new_one() {
+fn a_trap_kills_only_its_worker_and_a_restart_creates_a_new_one() {
     let Some(lab) = Lab::start() else { return };
     lab.open("?seed=1");
     let workers_before = browser_workers(&lab);
@@ -121,7 +122,7 @@ fn a_trap_ends_exactly_its_own_worker_and_a_start_brings_a_new_one() {
 }
 
 #[test]
-fn in_one_worker_a_trap_ends_only_its_instance_and_the_page_lives_on() {
+fn in_a_single_worker_a_trap_kills_only_its_instance() {
     let Some(lab) = Lab::start() else { return };
     lab.open("?seed=1&workers=0");
     assert_eq!(browser_workers(&lab).len(), 1);

@@ -1,4 +1,4 @@
-//! Answers in the form in which they are compared.
+//! Responses, normalised for comparison.
 
 use bytes::Bytes;
 use prost::Message;
@@ -6,14 +6,15 @@ use proto::etcdserverpb::response_op::Response;
 use proto::etcdserverpb::*;
 use proto::{Status, method};
 
-/// One answer, without what two clusters cannot have in common.
+/// A response without the fields that necessarily differ between two clusters.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Answer {
-    /// All fields that are left, printed; or the status.
+    /// The remaining fields or the error status, formatted as text.
     pub(crate) text: String,
-    /// What is left of a lease, in seconds; the two clocks are not one.
+    /// A lease's remaining TTL in seconds. It is compared with a tolerance, because the two clocks
+    /// differ.
     pub(crate) left_s: Option<i64>,
-    /// The store's revision, and the revision of a compaction, where the answer tells them.
+    /// The store revision and the compaction revision, if the response has them.
     pub(crate) revision: i64,
     pub(crate) compacted: i64,
     is_error: bool,
@@ -28,7 +29,7 @@ impl Answer {
 /// Seconds by which two clocks may differ by the end of a run.
 const CLOCKS_S: i64 = 60;
 
-/// Whether two answers differ in what they must have in common.
+/// Whether two responses differ, allowing for clock drift.
 pub(crate) fn differ(one: &Answer, other: &Answer) -> bool {
     let left = match (one.left_s, other.left_s) {
         (Some(one), Some(other)) => one.abs_diff(other) > CLOCKS_S as u64,
@@ -37,11 +38,11 @@ pub(crate) fn differ(one: &Answer, other: &Answer) -> bool {
     left || one.text != other.text
 }
 
-/// What a watch has told. Where its responses are cut is the server's own affair.
+/// The accumulated responses of a watch. Servers may batch the events differently.
 #[derive(Default)]
 pub(crate) struct Seen {
     events: Vec<proto::mvccpb::Event>,
-    /// Created, cancelled and why.
+    /// Creation and cancellation notices, with the cancel reason.
     marks: Vec<String>,
     is_cancelled: bool,
 }
@@ -61,7 +62,7 @@ impl Seen {
         self.events.extend(response.events);
     }
 
-    /// Nothing more will come, or the event of that revision was there.
+    /// Whether the watch was cancelled or has delivered the event at `revision`.
     pub(crate) fn is_over(&self, revision: i64) -> bool {
         let last = self.events.last().and_then(|event| event.kv.as_ref());
         self.is_cancelled || last.is_some_and(|kv| kv.mod_revision >= revision)
@@ -92,7 +93,7 @@ fn bare_txn(txn: &mut TxnResponse) -> i64 {
     bare(&mut txn.header)
 }
 
-/// Reads an answer.
+/// Decodes and normalises a response.
 pub(crate) fn told(method: &str, request: &[u8], result: Result<Bytes, Status>) -> Answer {
     let mut answer = Answer {
         text: String::new(),

@@ -1,4 +1,4 @@
-//! Chance for the sequences: a small generator with a seed, so that a difference can be had again.
+//! A small seeded random number generator, so that a failing sequence can be reproduced.
 
 pub(crate) struct Draw(u64);
 
@@ -14,12 +14,12 @@ impl Draw {
         self.0.wrapping_mul(0x2545_f491_4f6c_dd1d) >> 11
     }
 
-    /// Below `end`.
+    /// Returns a number in `0..end`.
     pub(crate) fn below(&mut self, end: u64) -> u64 {
         self.bits() % end
     }
 
-    /// True once in so many.
+    /// Returns true with probability `1 / many`.
     pub(crate) fn once_in(&mut self, many: u64) -> bool {
         self.below(many) == 0
     }

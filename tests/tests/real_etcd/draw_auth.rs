@@ -1,7 +1,7 @@
-//! Requests about users and roles, and requests in users' names.
+//! Generates user and role requests, and requests sent as a user.
 //!
-//! Left out are those by which 3.4.23 lets users touch what they may not (nested transactions,
-//! `prev_kv`, keys of a lease; A8): our member checks them as the fixed releases do.
+//! Leaves out the requests for which etcd 3.4.23 skips permission checks (nested transactions,
+//! `prev_kv`, the keys of a lease). Our member checks them, as the fixed releases do.
 
 use bytes::Bytes;
 use prost::Message;
@@ -30,7 +30,7 @@ fn text(draw: &mut Draw, of: &[&str]) -> String {
     (*draw.pick(of)).to_owned()
 }
 
-/// Somebody's name; the root's where that does no harm.
+/// A random user name, occasionally one that never exists.
 fn user(draw: &mut Draw) -> String {
     if draw.once_in(20) { "nobody".into() } else { text(draw, &USERS) }
 }
@@ -46,7 +46,8 @@ fn login(name: &str, password: &str) -> Step {
     step
 }
 
-/// Everything that auth needs before it can be on, whatever is there already; then everybody logs in.
+/// Creates the prerequisites of auth regardless of the current state, enables it, and logs in all
+/// users.
 pub(crate) fn switching_on() -> Vec<Step> {
     let root = || "root".to_owned();
     let options = Some(UserAddOptions::default());
@@ -74,7 +75,7 @@ pub(crate) fn switching_on() -> Vec<Step> {
     steps
 }
 
-/// A request about users or roles; in the root's name, mostly, while auth is on.
+/// A user or role request. While auth is enabled it is usually sent as root.
 pub(crate) fn step(draw: &mut Draw, auth_is_on: bool) -> Step {
     let mut step = users_and_roles(draw, auth_is_on);
     if auth_is_on && step.logs_in.is_none() {
@@ -127,7 +128,7 @@ fn users_and_roles(draw: &mut Draw, auth_is_on: bool) -> Step {
             Step::new(method::auth::ROLE_DELETE, &AuthRoleDeleteRequest { role: role(draw) })
         }
         14..19 => {
-            // Without any, 3.4.23 ends at a nil pointer.
+            // Always set a permission: without one, etcd 3.4.23 panics on a nil pointer.
             let perm = Permission {
                 perm_type: if draw.once_in(15) { 5 } else { draw.below(3) as i32 },
                 key: Bytes::copy_from_slice(draw.pick::<&[u8]>(&FIRST)),
@@ -144,12 +145,12 @@ fn users_and_roles(draw: &mut Draw, auth_is_on: bool) -> Step {
             };
             Step::new(method::auth::ROLE_REVOKE_PERMISSION, &request)
         }
-        // Switching it on is the sequence's own affair.
+        // Only the sequence itself may turn auth on.
         20 if !auth_is_on || draw.once_in(2) => {
             Step::new(method::auth::AUTH_STATUS, &AuthStatusRequest {})
         }
         20 => Step::new(method::auth::AUTH_ENABLE, &AuthEnableRequest {}),
-        // In nobody's name it is refused while auth is on, and does nothing while it is off.
+        // Sent without a token, this is rejected while auth is enabled and is a no-op otherwise.
         21 => {
             let mut step = Step::new(method::auth::AUTH_DISABLE, &AuthDisableRequest {});
             step.logs_in = Some(String::new());
@@ -163,7 +164,7 @@ fn users_and_roles(draw: &mut Draw, auth_is_on: bool) -> Step {
     }
 }
 
-/// Gives a request about keys a user, and takes out of it what 3.4.23 does not check.
+/// Assigns a user to a KV request, and removes the parts that etcd 3.4.23 does not authorise.
 pub(crate) fn in_somebodys_name(draw: &mut Draw, step: &mut Step) {
     let name = match draw.below(10) {
         0 => None,
@@ -205,7 +206,8 @@ fn plain_range(range: &mut RangeRequest) {
     forward(&range.key, &mut range.range_end);
 }
 
-/// Whether a range without a key in it is permitted hangs, in etcd, on the shape of a tree.
+/// Turns an empty range into a single key. In etcd, permission for an empty range depends on the
+/// shape of an interval tree.
 fn forward(key: &Bytes, range_end: &mut Bytes) {
     if &range_end[..] != b"\0" && *range_end <= *key {
         *range_end = Bytes::new();

@@ -1,4 +1,4 @@
-//! Requests about keys and leases, the odd ones too.
+//! Generates KV and lease requests, including edge cases and invalid ones.
 
 use bytes::Bytes;
 use proto::etcdserverpb::alarm_request::AlarmAction;
@@ -15,8 +15,8 @@ use proto::method;
 use super::draw::Draw;
 use super::sequence::{Known, Step};
 
-/// Not more than a dozen: the Go of Debian's 3.4.23 keeps the order of equals among so few, and so do
-/// we (Q7).
+/// At most 12 keys: the Go sort in Debian's etcd 3.4.23 is stable only up to that length, and ours
+/// is stable.
 const KEYS: [&[u8]; 12] =
     [b"a", b"aa", b"a\0", b"ab", b"b", b"b\xff", b"c", b"d", b"\0", b"\xff", b"\xff\xff", b"e/1"];
 const ENDS: [&[u8]; 8] = [b"\0", b"z", b"a", b"\0\0", b"\xff", b"a\0", b"\xff\xff\xff", b"e0"];
@@ -90,7 +90,7 @@ fn put(draw: &mut Draw) -> PutRequest {
         ignore_value: draw.once_in(8),
         ignore_lease: draw.once_in(8),
     };
-    // Mostly what passes the first look.
+    // Usually make the request pass validation.
     if put.ignore_value && !draw.once_in(4) {
         put.value = Bytes::new();
     }
@@ -101,7 +101,7 @@ fn put(draw: &mut Draw) -> PutRequest {
 }
 
 fn delete(draw: &mut Draw) -> DeleteRangeRequest {
-    // Seldom everything at once.
+    // Rarely delete everything at once.
     let range_end = if draw.once_in(3) { range_end(draw) } else { Bytes::new() };
     DeleteRangeRequest { key: key(draw), range_end, prev_kv: draw.once_in(2) }
 }
@@ -140,7 +140,7 @@ fn range(draw: &mut Draw, known: &Known) -> RangeRequest {
         limit: limit(draw),
         revision: revision(draw, known),
         sort_order: if draw.once_in(2) { draw.below(5) as i32 - 1 } else { 0 },
-        // An unknown one is a nil pointer to 3.4.23, and its end.
+        // An unknown sort target makes etcd 3.4.23 panic on a nil pointer.
         sort_target: if known.sorts && draw.once_in(2) { draw.below(5) as i32 } else { 0 },
         serializable: draw.once_in(2),
         keys_only: draw.once_in(4),
@@ -154,7 +154,7 @@ fn range(draw: &mut Draw, known: &Known) -> RangeRequest {
 
 fn compare(draw: &mut Draw, known: &Known) -> Compare {
     let target = if draw.once_in(15) { draw.below(8) as i32 - 1 } else { draw.below(5) as i32 };
-    // Mostly the operand that goes with the target.
+    // Usually use the operand that matches the target.
     let operand = if draw.once_in(10) { draw.below(6) as i32 } else { target };
     let number = match draw.below(6) {
         0 => *draw.pick(&ODD),
@@ -185,7 +185,8 @@ fn request_op(draw: &mut Draw, known: &Known, depth: u64) -> RequestOp {
         16..22 => Some(Request::RequestDeleteRange(delete(draw))),
         22..32 => {
             let mut range = range(draw, known);
-            // One read of a revision that is not there fails the whole transaction.
+            // A single read at an unavailable revision fails the whole transaction, so keep those
+            // rare.
             if !draw.once_in(5) {
                 range.revision = 0;
             }
@@ -202,8 +203,8 @@ fn ops(draw: &mut Draw, known: &Known, depth: u64) -> Vec<RequestOp> {
     (0..count).map(|_| request_op(draw, known, depth)).collect()
 }
 
-/// Takes out what no etcd survives (T10): an endless delete, which the check for duplicates does not
-/// see, beside a put that keeps what is then gone.
+/// Removes a combination that crashes every etcd release: an open-ended delete, which the duplicate
+/// key check misses, plus a put with `ignore_value` or `ignore_lease` on a deleted key.
 fn bearable(mut txn: TxnRequest) -> TxnRequest {
     if has_endless_delete(&txn) {
         keep_nothing(&mut txn);
@@ -242,11 +243,11 @@ fn compact(draw: &mut Draw, known: &Known) -> Step {
         1 => known.revision,
         _ => known.revision - draw.below(60) as i64,
     };
-    // Waits until the backend has done it, so that sizes and hashes can be looked at next.
+    // `physical` waits for the backend, so that sizes and hashes can be compared next.
     Step::new(method::kv::COMPACT, &CompactionRequest { revision, physical: true })
 }
 
-/// A lease that would expire while the run lasts is revoked at once.
+/// Grants a lease. One that would expire during the run is revoked immediately.
 fn grant(draw: &mut Draw) -> Vec<Step> {
     let ttl = match draw.below(8) {
         0 => *draw.pick(&[0, -1, i64::MIN, 1, 2, 9_000_000_001, i64::MAX]),
@@ -262,7 +263,7 @@ fn grant(draw: &mut Draw) -> Vec<Step> {
     vec![grant]
 }
 
-/// An alarm, what may still be done under it, and its end.
+/// Activates an alarm, sends some requests while it is active, and deactivates it.
 fn alarm(draw: &mut Draw, known: &Known) -> Vec<Step> {
     let step = |action: AlarmAction, kind: AlarmType| {
         let (action, alarm) = (action as i32, kind as i32);
@@ -272,7 +273,7 @@ fn alarm(draw: &mut Draw, known: &Known) -> Vec<Step> {
     if !known.alarms || draw.once_in(3) {
         return vec![list];
     }
-    // Other kinds are the end of 3.4.23.
+    // Other alarm types crash etcd 3.4.23.
     let kind = *draw.pick(&[AlarmType::Nospace, AlarmType::Corrupt]);
     let mut steps = vec![step(AlarmAction::Activate, kind), list.clone()];
     for _ in 0..draw.below(6) {
@@ -292,7 +293,8 @@ fn alarm(draw: &mut Draw, known: &Known) -> Vec<Step> {
     steps
 }
 
-/// A watch from some revision on. Two changes of its first key follow, which end its look.
+/// A watch from a random revision. The client then changes its first key twice to mark the end of
+/// the events to compare.
 pub(crate) fn watch(draw: &mut Draw, known: &Known) -> WatchCreateRequest {
     let filters = match draw.below(6) {
         0 => vec![FilterType::Noput as i32],
@@ -304,7 +306,7 @@ pub(crate) fn watch(draw: &mut Draw, known: &Known) -> WatchCreateRequest {
         range_end: range_end(draw),
         start_revision: match draw.below(5) {
             0 => 0,
-            // Below zero the recorded releases tell nothing at all (W12).
+            // With a negative start revision, the recorded releases send no events.
             1 => (known.compacted + draw.below(3) as i64 - 1).max(0),
             _ => (known.revision - draw.below(60) as i64).max(0),
         },
@@ -314,7 +316,7 @@ pub(crate) fn watch(draw: &mut Draw, known: &Known) -> WatchCreateRequest {
     }
 }
 
-/// What is too much: operations, bytes for the log, bytes for gRPC.
+/// Requests at the limits on transaction operations, Raft request size and gRPC message size.
 fn large(draw: &mut Draw) -> Vec<Step> {
     let put = |n: u32| {
         let key = bytes(format!("e/{n}").as_bytes());

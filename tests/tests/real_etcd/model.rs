@@ -1,7 +1,8 @@
-//! The naive model: all pairs of every revision. Slow, and simple enough to be believed.
+//! A naive reference model that stores all key-value pairs of every revision. It is slow but easy
+//! to verify.
 //!
-//! It knows keys, leases and compaction, with every option of a range. It does not know hashes, users
-//! and limits of size; those requests it leaves to the real etcd.
+//! It covers keys, leases, compaction and every range option. Hashes, auth and size limits are only
+//! compared against real etcd.
 
 use std::collections::BTreeMap;
 
@@ -16,25 +17,25 @@ use proto::{Status, error, method};
 
 type Pairs = BTreeMap<Bytes, KeyValue>;
 
-/// Operations of one level of a transaction.
+/// Maximum number of operations in a transaction.
 const OPS_MAX: usize = 128;
-/// Encoded bytes from which a request is too large; the model leaves those to others.
+/// The model ignores requests whose encoded size exceeds this, as they may be too large.
 const BYTES_MAX: usize = 1_572_500;
 const TTL_S_MIN: i64 = 2;
 const TTL_S_MAX: i64 = 9_000_000_000;
 
 pub(crate) struct Model {
-    /// The pairs of revision `n` are at `n`.
+    /// The pairs of each revision, indexed by revision.
     states: Vec<Pairs>,
     compacted: i64,
     /// TTL of each lease, in seconds.
     leases: BTreeMap<i64, i64>,
 }
 
-/// A write under way.
+/// A write in progress.
 struct Draft {
     pairs: Pairs,
-    /// The revision before it.
+    /// The revision before the write.
     before: i64,
     changed: bool,
 }
@@ -68,7 +69,7 @@ impl Model {
         Model { states, compacted: -1, leases: BTreeMap::new() }
     }
 
-    /// What must be answered, or `None` for what is not the model's to say.
+    /// Returns the expected response, or `None` for a request that the model does not cover.
     pub(crate) fn call(&mut self, method: &str, request: &[u8]) -> Option<Result<Bytes, Status>> {
         if request.len() > BYTES_MAX {
             return None;
@@ -94,7 +95,7 @@ impl Model {
                 Ok(bytes(self.time_to_live(&decoded(request)).encode_to_vec()))
             }
             method::watch::WATCH => {
-                // Its look ends with two changes.
+                // The client ends each watch with a put and a delete.
                 let create: WatchCreateRequest = decoded(request);
                 let put = PutRequest { key: create.key.clone(), ..PutRequest::default() };
                 let delete =
@@ -134,7 +135,7 @@ impl Model {
         Ok(read(self.at(ask.revision), ask, self.rev()))
     }
 
-    /// Q3.
+    /// Rejects future and compacted revisions.
     fn check_revision(&self, revision: i64) -> Result<(), Status> {
         if revision > self.rev() {
             Err(error::future_rev())
@@ -189,7 +190,7 @@ impl Model {
             return Err(error::lease_exists());
         }
         let ttl = ask.ttl.max(TTL_S_MIN);
-        // One whose id the server chooses is revoked right after.
+        // The client immediately revokes a lease whose id the server chose.
         if ask.id != 0 {
             self.leases.insert(ask.id, ttl);
         }
@@ -226,7 +227,7 @@ impl Model {
             .and_then(|_| written(&txn.failure))
             .ok_or_else(error::duplicate_key)?;
         let path = self.path(txn);
-        // 3.4 and 3.5 look at all puts first, then at all ranges.
+        // etcd 3.4 and 3.5 check all puts first, then all ranges.
         self.check_path(&path, true)?;
         self.check_path(&path, false)?;
         let mut draft = self.draft();
@@ -245,7 +246,7 @@ impl Model {
         Path { succeeded, ops, nested: nested.collect() }
     }
 
-    /// T2, T3.
+    /// Evaluates a comparison, which must hold for every key in its range.
     fn holds(&self, compare: &Compare) -> bool {
         let number = |kv: &KeyValue, target| match target {
             CompareTarget::Version => kv.version,
@@ -290,7 +291,7 @@ impl Model {
         found.all(holds)
     }
 
-    /// T4.
+    /// Checks the puts or the ranges of the chosen branches before anything is applied.
     fn check_path(&self, path: &Path<'_>, puts: bool) -> Result<(), Status> {
         let mut nested = path.nested.iter();
         for op in path.ops {
@@ -332,7 +333,7 @@ impl Model {
             Request::RequestTxn(_) => {
                 let path = nested.next().expect("one for each");
                 let mut inner = self.run(draft, path);
-                // Only the whole transaction tells its revision.
+                // Only the outermost transaction's header has a revision.
                 inner.header = Some(ResponseHeader::default());
                 Response::ResponseTxn(inner)
             }
@@ -343,7 +344,7 @@ impl Model {
 }
 
 impl Draft {
-    /// One revision more after the first change.
+    /// The current revision, which advances by one at the first change.
     fn now(&self) -> i64 {
         self.before + i64::from(self.changed)
     }
@@ -386,7 +387,7 @@ impl Draft {
     }
 }
 
-/// Q6 to Q9.
+/// Evaluates a range request, with its count, revision filters, sorting and limit.
 fn read(pairs: &Pairs, ask: &RangeRequest, rev: i64) -> RangeResponse {
     let found: Vec<&KeyValue> =
         pairs.values().filter(|kv| inside(&kv.key, &ask.key, &ask.range_end)).collect();
@@ -431,7 +432,7 @@ fn read(pairs: &Pairs, ask: &RangeRequest, rev: i64) -> RangeResponse {
     RangeResponse { header: header(rev), kvs, more, count }
 }
 
-/// P1.
+/// Validates a put request.
 fn check_put(put: &PutRequest) -> Result<(), Status> {
     if put.key.is_empty() {
         return Err(error::empty_key());
@@ -445,7 +446,7 @@ fn check_put(put: &PutRequest) -> Result<(), Status> {
     Ok(())
 }
 
-/// T5, T7.
+/// Validates a transaction's operation count and each of its operations, recursively.
 fn check_txn(txn: &TxnRequest, left: usize) -> Result<(), Status> {
     let most = txn.compare.len().max(txn.success.len()).max(txn.failure.len());
     let left = left.checked_sub(most).ok_or_else(error::too_many_ops)?;
@@ -470,7 +471,7 @@ fn check_txn(txn: &TxnRequest, left: usize) -> Result<(), Status> {
 /// Keys that a branch puts, and ranges that it deletes.
 type Written = (Vec<Bytes>, Vec<(Bytes, Bytes)>);
 
-/// T6; `None` for a key written twice.
+/// Collects a branch's writes. Returns `None` if a key is written twice.
 fn written(ops: &[RequestOp]) -> Option<Written> {
     let (mut puts, mut deletes): Written = (vec![], vec![]);
     for op in ops {
@@ -479,7 +480,7 @@ fn written(ops: &[RequestOp]) -> Option<Written> {
         }
     }
     let clashes = |puts: &[Bytes], deletes: &[(Bytes, Bytes)], key: &Bytes| {
-        // The end of an endless delete is taken by the letter, and so holds nothing.
+        // The `\0` end of an open-ended delete is compared literally, so the range matches no key.
         let dies = |(first, end): &(Bytes, Bytes)| &end[..] != b"\0" && inside(key, first, end);
         puts.contains(key) || deletes.iter().any(dies)
     };

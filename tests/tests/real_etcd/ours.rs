@@ -1,4 +1,4 @@
-//! One member of ours, alone, with pauses between requests and one watch.
+//! Our member as a single-member cluster, with a pause between requests and one watch at a time.
 
 use bytes::Bytes;
 use prost::Message;
@@ -8,7 +8,7 @@ use real_etcd::{Files, Solo};
 
 use super::{Server, creating};
 
-/// Virtual time between two requests, about what the real one needs.
+/// Virtual time between two requests, roughly the latency of real etcd.
 const BETWEEN_US: u64 = 1_000;
 
 pub(crate) struct Ours {
@@ -18,7 +18,7 @@ pub(crate) struct Ours {
 }
 
 impl Ours {
-    /// A member of a cluster of its own that leads by now.
+    /// Starts a single-member cluster and waits until the member is leader.
     pub(crate) fn start(profile: Profile) -> Ours {
         Ours { solo: Solo::start(Solo::config(profile), Files::new()), watch: 0 }
     }

@@ -1,5 +1,5 @@
-//! The order of requests: long stretches of keys and leases, and between them users and roles, with
-//! auth switched on and off again.
+//! The request sequence: long phases of KV and lease requests mixed with user and role requests,
+//! with auth enabled in some phases.
 
 use prost::Message;
 use proto::etcdserverpb::AuthDisableRequest;
@@ -14,12 +14,12 @@ use super::draw_kv;
 #[derive(Clone)]
 pub(crate) struct Step {
     pub(crate) method: &'static str,
-    /// Whose token it carries, if any.
+    /// The user whose token is sent, if any.
     pub(crate) user: Option<String>,
-    /// Whose token the answer is, of a login.
+    /// For a login, the user whose token the response contains.
     pub(crate) logs_in: Option<String>,
     pub(crate) request: Vec<u8>,
-    /// For a person who looks for the cause of a difference.
+    /// The request as text, for failure messages.
     pub(crate) shown: String,
 }
 
@@ -38,28 +38,29 @@ impl std::fmt::Debug for Step {
     }
 }
 
-/// What the sequence knows of the server, to ask for things that are there.
+/// Known server state, used to generate requests that refer to existing revisions.
 #[derive(Default)]
 pub(crate) struct Known {
     pub(crate) revision: i64,
     pub(crate) compacted: i64,
     /// Whether alarms may be raised.
     pub(crate) alarms: bool,
-    /// Whether equals keep their order when they are sorted by something else than the key (Q7).
+    /// Whether to sort by targets other than the key, which requires the server's sort to be
+    /// stable.
     pub(crate) sorts: bool,
 }
 
 pub(crate) struct Sequence {
     draw: Draw,
     known: Known,
-    /// Requests that must come next, the last one first.
+    /// Queued requests, in reverse order.
     due: Vec<Step>,
     number: u64,
     with_auth: bool,
     auth_is_on: bool,
 }
 
-/// Requests of one stretch.
+/// Number of requests per phase.
 const STRETCH: u64 = 120;
 
 impl Sequence {
@@ -69,7 +70,7 @@ impl Sequence {
         Sequence { draw, known, due: vec![], number: 0, with_auth: true, auth_is_on: false }
     }
 
-    /// Never sorted by anything but the key: other releases are built with an older Go.
+    /// Sorts only by key, for releases that are built with an older Go and order ties differently.
     pub(crate) fn unsorted(mut self) -> Sequence {
         self.known.sorts = false;
         self
@@ -80,7 +81,7 @@ impl Sequence {
         Sequence { with_auth: false, ..Sequence::new(seed) }
     }
 
-    /// What an answer tells of the server.
+    /// Updates the known state from a response.
     pub(crate) fn learn(&mut self, answer: &Answer) {
         if answer.revision > self.known.revision {
             self.known.revision = answer.revision;
@@ -109,7 +110,7 @@ impl Sequence {
             let watch = draw_kv::watch(&mut self.draw, &self.known);
             return Step::new(method::watch::WATCH, &watch);
         }
-        // Under an alarm 3.4.23 asks nobody for permissions; ours does.
+        // During an alarm etcd 3.4.23 skips permission checks, but our member does not.
         self.known.alarms = self.with_auth && !self.auth_is_on;
         let mut steps = draw_kv::steps(&mut self.draw, &self.known);
         if self.auth_is_on {
@@ -127,7 +128,7 @@ impl Sequence {
         step.unwrap_or_else(|| self.next())
     }
 
-    /// Off, off, on, and so on.
+    /// Enables auth for every third phase.
     fn turn_auth(&mut self) {
         if self.auth_is_on {
             let mut off = Step::new(method::auth::AUTH_DISABLE, &AuthDisableRequest {});

@@ -1,4 +1,4 @@
-//! What is put into a member, and what is looked at to see that it is there.
+//! Helpers that fill a member with test data and read it back for comparison.
 
 use bytes::Bytes;
 use prost::Message;
@@ -23,7 +23,8 @@ fn ask<R: Message + Default>(
     R::decode(answer).expect("a response")
 }
 
-/// Keys with a history, a compaction, leases; with users also roles, and auth switched on.
+/// Writes keys with history, a compaction and leases. `with_users` also adds users and roles and
+/// enables auth.
 pub(crate) fn deeds(server: &mut impl Server, with_users: bool) -> Root {
     let nobody = &Metadata::default();
     for (id, ttl) in [(7, 6000), (0x7fff_ffff_ffff_0001, 90_000)] {
@@ -58,7 +59,7 @@ pub(crate) fn deeds(server: &mut impl Server, with_users: bool) -> Root {
     Root(with_users.then_some("root"))
 }
 
-/// Writes a few keys often and forgets it: most of the file is free then.
+/// Overwrites a few keys many times and compacts, which leaves most of the file free.
 pub(crate) fn churn(server: &mut impl Server) {
     let nobody = &Metadata::default();
     let mut revision = 0;
@@ -78,7 +79,7 @@ pub(crate) fn defragment(server: &mut impl Server) {
         ask(server, &Metadata::default(), method::maintenance::DEFRAGMENT, &request);
 }
 
-/// What a member says of its database.
+/// The database sizes from a member's status.
 #[derive(Debug, PartialEq)]
 pub(crate) struct Size {
     pub(crate) bytes: u64,
@@ -117,7 +118,7 @@ fn users(server: &mut impl Server) {
         ask(server, nobody, method::auth::AUTH_ENABLE, &AuthEnableRequest {});
 }
 
-/// What every later request carries.
+/// Logs in if auth is enabled, and returns the metadata for later requests.
 pub(crate) fn login(server: &mut impl Server, root: &Root) -> Metadata {
     let Some(name) = root.0 else { return Metadata::default() };
     let request = AuthenticateRequest { name: name.into(), password: name.into() };
@@ -126,7 +127,7 @@ pub(crate) fn login(server: &mut impl Server, root: &Root) -> Metadata {
     Metadata { token: Some(answer.token), ..Metadata::default() }
 }
 
-/// Everything that must be the same, one line each.
+/// Dumps the state to compare, one line per item.
 pub(crate) fn contents(server: &mut impl Server, root: &Root) -> Vec<String> {
     let metadata = &login(server, root);
     let mut told = Vec::new();

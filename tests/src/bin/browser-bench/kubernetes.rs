@@ -1,4 +1,5 @@
-//! The scene `kubeadm` in the page: how long it takes from the click, and what it costs while nobody does anything.
+//! Benchmarks of the `kubeadm` scene in the page: start-up time from the click, and idle CPU and
+//! memory use.
 
 use std::time::{Duration, Instant};
 
@@ -9,17 +10,17 @@ use crate::usage::Usage;
 use crate::{browser, number, row};
 
 const MODE: &str = "scene kubeadm";
-/// Each has an empty cache and has compiled nothing, as on a first visit.
+/// Number of browsers to start. Each has an empty cache and no compiled code, as on a first visit.
 const BROWSERS: usize = 9;
-/// Until the browser has compiled what it has seen running.
+/// Time for the browser to optimise the hot code before the measurement starts.
 const SETTLING: Duration = Duration::from_secs(5);
-/// Twice the time after which nodes renew their leases.
+/// Twice the interval at which nodes renew their leases.
 const WATCHED: Duration = Duration::from_secs(20);
 
 const ETCDCTL: &str = "etcdctl --cacert=/etc/kubernetes/pki/etcd/ca.crt \
                        --cert=/etc/kubernetes/pki/etcd/server.crt --key=/etc/kubernetes/pki/etcd/server.key";
 
-/// Clicks the scene and asks for the nodes; the line waits for the scene's own.
+/// Clicks the scene and lists the nodes. The command is queued behind the scene's setup commands.
 const CHOOSE: &str = "(async () => {
     const start = performance.now();
     document.querySelector('[data-testid=scene-kubeadm]').click();
@@ -42,12 +43,12 @@ pub(crate) fn measure() {
     idle(&lab, "quiet");
 }
 
-/// One start, so that two builds can take turns.
+/// Measures a single start, so that runs of two builds can be interleaved.
 pub(crate) fn start(lab: &Lab) {
     row("click to ready nodes", format!("{:.0} ms", choose(lab)), MODE);
 }
 
-/// Milliseconds from the click to the answer that three nodes are ready.
+/// Returns the milliseconds from the click until `kubectl` reports three ready nodes.
 fn choose(lab: &Lab) -> f64 {
     lab.open("");
     lab.click("[data-testid=door-button]");
@@ -75,13 +76,14 @@ fn idle(lab: &Lab, how: &str) {
     row(&format!("{how}: writes in five minutes"), format!("{}", revision() - first), MODE);
 }
 
-/// What etcd answers to a look at all that Kubernetes keeps.
+/// Returns etcd's response to a range request over `/registry`.
 fn registry(lab: &Lab) -> Value {
     let text = run(lab, &format!("{ETCDCTL} get /registry --prefix --keys-only --limit 1 -w json"));
     serde_json::from_str(&text).unwrap_or_else(|error| panic!("{error}: {text}"))
 }
 
-/// The line itself goes back to real time, so that none passes at full speed after it.
+/// Runs a line at full speed. The line itself restores 1x, so no extra virtual time passes after
+/// it.
 fn quickly(lab: &Lab, line: &str) {
     run(lab, &format!("lab speed max; {line}; lab speed 1"));
 }

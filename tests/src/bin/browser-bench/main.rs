@@ -1,5 +1,5 @@
-//! Figures of the built page in headless Chromium, printed as `what<TAB>value<TAB>mode` lines for
-//! `cargo xtask bench`. Nothing is judged here.
+//! Benchmarks of the built page in headless Chromium, printed as `name<TAB>value<TAB>mode` lines
+//! for `cargo xtask bench`. No thresholds are checked here.
 
 mod kubernetes;
 mod usage;
@@ -11,15 +11,16 @@ use serde_json::Value;
 /// How often the page is opened, and how long a measurement runs.
 const OPENINGS: usize = 7;
 const MEASURE_MS: u64 = 2000;
-/// What a load runs before it counts: the browser compiles its code well only meanwhile.
+/// Warm-up time before a load is measured, during which the browser optimises the hot code.
 const WARM_MS: u64 = 3000;
 const ROUNDS: u64 = 3000;
 
 const MODES: [(&str, &str); 2] = [("?seed=1", "3 workers"), ("?seed=1&workers=0", "one worker")];
 
-/// With the argument `console` or `picture`, only that; with a kind of load and a number of requests in flight
-/// (`put 100`), only that load. `loads` lists them, and needs no browser. `kubernetes` has all figures of the
-/// scene `kubeadm`, and `kubeadm` one start of it in the browser as tests have it.
+/// Runs all benchmarks, or the one that the arguments select: `console`, `picture`, or a load and
+/// its number of requests in flight (`put 100`). `loads` lists the loads and needs no browser.
+/// `kubernetes` takes all measurements of the `kubeadm` scene, and `kubeadm` times one start of it
+/// with the browser settings of the tests.
 fn main() {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     if arguments == ["loads"] {
@@ -104,7 +105,7 @@ fn barrier(lab: &Lab) {
     }
 }
 
-/// An idle cluster as fast as it goes: what lock-step costs without work.
+/// Runs an idle cluster at full speed to measure the overhead of lock-step execution.
 fn free_running(lab: &Lab) {
     for (query, mode) in MODES {
         lab.open(query);
@@ -132,7 +133,7 @@ fn loads(lab: &Lab, loads: &[(LoadKind, u32)]) {
     }
 }
 
-/// In a page of its own, so that no load pays for the memory of those before.
+/// Measures a load in a fresh page, so that memory used by earlier loads does not affect it.
 fn load(lab: &Lab, (query, mode): (&str, &str), kind: LoadKind, in_flight: u32) {
     lab.open(query);
     let load = kind.as_str();
@@ -147,8 +148,8 @@ fn load(lab: &Lab, (query, mode): (&str, &str), kind: LoadKind, in_flight: u32) 
     }
 }
 
-/// Linear memory of a member's instance for each revision that its store holds: the difference of two
-/// runs, so that what an instance needs anyway is not counted.
+/// Measures a member's linear memory per stored revision. Taking the difference of two runs
+/// excludes the instance's fixed overhead.
 fn memory(lab: &Lab) {
     let (query, mode) = MODES[0];
     let mut points = Vec::new();
@@ -163,14 +164,15 @@ fn memory(lab: &Lab) {
     row("memory of 100,000 revisions, one member", value, mode);
 }
 
-/// Wall time from Enter to the output in the document, typed into the console at full speed; and the
-/// longest stretch without an animation frame while much is printed or pasted.
+/// Measures the wall time from Enter until the output is in the DOM, at full speed, and the longest
+/// gap between animation frames during large outputs and pastes.
 fn console(lab: &Lab) {
     let (query, mode) = MODES[0];
     lab.open(query);
     lab.promise("etcdlab.act({kind: 'speed', value: 'max'})", vec![]);
     for (what, line) in [("put", "etcdctl put name Alice"), ("get", "etcdctl get name")] {
-        // In rounds: a busy machine may take longer for all of them than the driver waits.
+        // Split into rounds, because on a busy machine a single call could exceed the driver's
+        // timeout.
         let call = format!("({ENTER_TO_OUTPUT})(args[0], {KEYSTROKES})");
         let round = |_| lab.promise(&call, vec![Value::from(line)]);
         let rounds: Vec<Value> = (0..ROUNDS_TYPED).map(round).collect();
@@ -194,7 +196,7 @@ fn console(lab: &Lab) {
 const KEYSTROKES: usize = 60;
 const ROUNDS_TYPED: usize = 5;
 
-/// Types a line, presses Enter, and waits for its output; milliseconds.
+/// Types a line, presses Enter and waits for the output, `count` times. Returns the milliseconds.
 const ENTER_TO_OUTPUT: &str = "async (line, count) => {
     const field = document.querySelector('[data-testid=console-input]');
     const log = document.querySelector('[data-testid=console-log]');
@@ -233,7 +235,7 @@ const FILL: &str = "async (count) => {
     }
 }";
 
-/// Runs a line and tells the longest time between two animation frames until its output is drawn.
+/// Runs a line and reports the longest gap between animation frames until its output is drawn.
 fn longest_gap(lab: &Lab, what: &str, line: &str, mode: &str) {
     let script = "(async (line) => {
         let longest = 0, before = performance.now(), on = true;
@@ -256,8 +258,8 @@ fn longest_gap(lab: &Lab, what: &str, line: &str, mode: &str) {
     row(&format!("{what}: lines"), format!("{:.0}", number(&measured, "lines")), mode);
 }
 
-/// What is drawn: pictures in a second, and the longest task that kept the page from anything else, with five
-/// members that only beat, while one put is followed, and while ten thousand run.
+/// Measures the diagram's frame rate and the longest main-thread task with five members: idle,
+/// during one slowed-down put, and during 10,000 puts.
 fn picture(lab: &Lab) {
     let wait = format!("await new Promise((over) => setTimeout(over, {WATCHED_MS}))");
     let puts =
@@ -272,7 +274,7 @@ fn picture(lab: &Lab) {
         let script = format!("({WATCH})({speed}, async () => {{ {meanwhile} }})");
         let measured = lab.promise(&script, vec![]);
         let (drawn, longest) = (number(&measured, "drawn"), number(&measured, "longest"));
-        // Browsers tell of no shorter ones.
+        // Browsers only report tasks of 50 ms or more.
         let longest = if longest > 0.0 { format!("{longest:.0} ms") } else { "< 50 ms".into() };
         row(&format!("5 members, {what}: pictures"), format!("{drawn:.0} /s"), MODES[0].1);
         row(&format!("5 members, {what}: longest task"), longest, MODES[0].1);
@@ -281,7 +283,7 @@ fn picture(lab: &Lab) {
 
 const WATCHED_MS: u64 = 5000;
 
-/// Counts the frames in which the picture has changed, from a second after the speed was chosen.
+/// Counts the frames in which the diagram changed, starting one second after the speed is set.
 const WATCH: &str = "async (speed, meanwhile) => {
     await etcdlab.act({kind: 'speed', value: speed});
     await new Promise((settled) => setTimeout(settled, 1000));

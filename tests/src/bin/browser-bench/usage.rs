@@ -1,10 +1,11 @@
-//! What the page's process, with all its workers, has taken of the machine, as Linux tells it under `/proc`.
+//! CPU and memory use of the page's renderer process, including its workers, read from Linux's
+//! `/proc`.
 
 use std::fs;
 
 use etcd_lab_tests::browser::Lab;
 
-/// The unit of times there, whatever the kernel's own.
+/// The unit of CPU times in `/proc` (`USER_HZ`), independent of the kernel's tick rate.
 const TICKS_PER_S: f64 = 100.0;
 
 pub(crate) struct Usage {
@@ -13,7 +14,8 @@ pub(crate) struct Usage {
 }
 
 impl Usage {
-    /// Of the browser's largest renderer: it keeps spare ones, which show nothing.
+    /// Returns the usage of the browser's largest renderer. The others are spares that show no
+    /// page.
     pub(crate) fn of(lab: &Lab) -> Option<Usage> {
         let browser = lab.process_id()?;
         let entries = fs::read_dir("/proc").ok()?.flatten();
@@ -26,7 +28,7 @@ impl Usage {
 
     fn of_renderer(pid: u64) -> Option<Usage> {
         read(pid, "cmdline").filter(|line| line.contains("--type=renderer"))?;
-        // After the name, which may have spaces: `utime` and `stime` are the twelfth and the next.
+        // The process name may contain spaces. `utime` and `stime` are fields 12 and 13 after it.
         let stat = read(pid, "stat")?;
         let times = stat.rsplit_once(')')?.1.split_whitespace().skip(11).take(2);
         let ticks: f64 = times.map(|ticks| ticks.parse::<f64>().ok()).sum::<Option<_>>()?;

@@ -1,13 +1,13 @@
 //! `ui.wasm`: the page.
 //!
-//! It draws [`frame::Frame`]s and sends what people do; it holds none of the lab's own code. The
-//! conductor's worker is started by `boot.js` while this module is still being compiled.
-//! State lives in [`state`] and changes only in its reducer; components read snapshots of it.
-//! At most one frame is taken for each animation frame.
+//! It renders [`frame::Frame`]s and sends the user's input; it contains none of the simulation's
+//! code. `boot.js` starts the conductor's worker while this module is still being compiled. State
+//! lives in [`state`] and changes only in its reducer; components read snapshots of it. At most one
+//! frame is fetched per animation frame.
 //!
-//! This module is what a visitor waits for, and its budget has little left. So the formatter of floats and
-//! lower case beyond ASCII stay out of it: coordinates are put together by hand ([`scene`]), and searches
-//! know ASCII.
+//! Visitors wait for this module, and it is close to its size budget. It therefore avoids float
+//! formatting and non-ASCII case conversion: [`draw`] formats coordinates by hand, and searches
+//! ignore case only for ASCII.
 
 #![deny(clippy::unwrap_used)]
 
@@ -72,7 +72,7 @@ pub fn start() {
     }
 }
 
-/// Follows the reader's wish for less motion, now and when it changes.
+/// Tracks the `prefers-reduced-motion` setting.
 fn watch_motion(window: &web_sys::Window, lab: &Rc<lab::Lab>) {
     let wish = window.match_media("(prefers-reduced-motion: reduce)").ok().flatten();
     let Some(wish) = wish else { return };

@@ -1,4 +1,4 @@
-//! Measures what this tab can do in a second, in a scratch session of its own worker.
+//! Benchmarks throughput in this tab, using a scratch session in a separate worker.
 
 use crate::api;
 use crate::conductor::{self, Conductor};
@@ -11,16 +11,16 @@ use gloo::timers::callback::Timeout;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-/// Longer than this beyond the asked load, the scratch session counts as stuck.
+/// A scratch session that overruns its duration by this much counts as stuck.
 const GRACE_MS: u32 = 30_000;
 
 /// A load to measure; the defaults are those of the page's own button.
 pub(crate) struct Load {
     pub(crate) kind: LoadKind,
-    /// Before it counts: the browser has not compiled well yet what the load runs.
+    /// Unmeasured warm-up time, during which the browser optimises the code.
     pub(crate) warm_ms: u32,
     pub(crate) wall_ms: u32,
-    /// How many requests are open at once.
+    /// The number of concurrent requests.
     pub(crate) in_flight: u32,
 }
 
@@ -30,14 +30,14 @@ impl Default for Load {
     }
 }
 
-/// Starts a scratch conductor with the options of the page's session, loads it, and ends it.
+/// Starts a scratch conductor with the session's options, runs the load on it, and ends it.
 pub(crate) fn load(lab: &Rc<Lab>, load: Load) -> Deferred {
     let Load { kind, warm_ms, wall_ms, in_flight } = load;
     let message = ToLab::Measure { call: 1, load: kind, warm_ms, wall_ms, in_flight };
     run(lab, message, warm_ms + wall_ms)
 }
 
-/// The same for empty rounds over the members' workers.
+/// Like `load`, but measures empty round trips through the members' workers.
 pub(crate) fn barrier(lab: &Rc<Lab>, rounds: u32) -> Deferred {
     run(lab, ToLab::MeasureBarrier { call: 1, rounds }, rounds)
 }
@@ -85,7 +85,8 @@ fn run(lab: &Rc<Lab>, load: ToLab, wall_ms: u32) -> Deferred {
 
 type Finish = Rc<dyn Fn(Result<Measurement, String>)>;
 
-/// What ends a measurement, once: shows it, settles the promise, ends the worker.
+/// The callback that ends a benchmark, once: shows the result, settles the promise and ends the
+/// worker.
 fn finisher(
     lab: &Rc<Lab>,
     deferred: &Deferred,
@@ -101,7 +102,7 @@ fn finisher(
         match result {
             Ok(measured) => {
                 deferred.resolve(&api::measured(&measured));
-                // The panel tells of puts alone.
+                // The dialog only shows results for puts.
                 let shown = if is_shown { Measure::Done(measured) } else { Measure::Idle };
                 lab.dispatch(Event::Measure(shown));
             }
@@ -110,7 +111,7 @@ fn finisher(
                 lab.dispatch(Event::Measure(Measure::Failed(text)));
             }
         }
-        // Not from within its own listener: a listener must not be freed while it runs.
+        // Deferred, because a listener must not be freed while it runs.
         let scratch = Rc::clone(&scratch);
         Timeout::new(0, move || drop(scratch.borrow_mut().take())).forget();
     })

@@ -1,31 +1,30 @@
-//! How often the page is drawn: at each of the browser's frames, unless that takes too much of its time.
+//! Render throttling: the page is drawn on every animation frame unless that takes too much time.
 //!
-//! Keys, presses and the console's answers wait for a drawing that is under way. On a slow computer, or
-//! with many members, sixty pictures a second would leave them little, so there every second or third
-//! frame is left out.
+//! Input and console output have to wait for a render in progress. On a slow computer, or with many
+//! members, 60 renders a second would starve them, so only every second or third frame is drawn.
 
 use std::cell::Cell;
 
-/// For each millisecond of drawing, so many pass from one drawing to the next: laying out and painting,
-/// which are not measured, take about as long again.
+/// The minimum interval between renders, as a multiple of the render time. Layout and painting are
+/// not measured and take about as long again.
 const SHARE: f64 = 4.0;
 
-/// What a long drawing, such as the first, counts for at most.
+/// Caps the cost counted for one slow render, such as the first.
 const COST_MAX_MS: f64 = 12.0;
 
-/// Frames do not come to the millisecond.
+/// Tolerance for jitter in the timing of animation frames.
 const EARLY_MS: f64 = 4.0;
 
 #[derive(Debug, Default)]
 pub(crate) struct Pace {
-    /// When the page was last drawn, by the clock of the browser's frames.
+    /// The animation frame timestamp of the last render.
     drawn_ms: Cell<f64>,
-    /// What a drawing takes, as a moving mean.
+    /// The moving average of the render time.
     cost_ms: Cell<f64>,
 }
 
 impl Pace {
-    /// Whether the page is drawn at the frame that began now.
+    /// Whether to render in the animation frame that starts now.
     pub(crate) fn draws(&self, now_ms: f64) -> bool {
         let passed_ms = now_ms - self.drawn_ms.get();
         let draws = passed_ms + EARLY_MS >= self.cost_ms.get() * SHARE;
@@ -35,7 +34,7 @@ impl Pace {
         draws
     }
 
-    /// A drawing took so long.
+    /// Records the duration of a render.
     pub(crate) fn took(&self, ms: f64) {
         let cost_ms = self.cost_ms.get();
         self.cost_ms.set(cost_ms + (ms.clamp(0.0, COST_MAX_MS) - cost_ms) / 16.0);
@@ -46,7 +45,7 @@ impl Pace {
 mod tests {
     use super::Pace;
 
-    /// Of a second's sixty frames, how many are drawn where one takes so long.
+    /// How many of 60 frames are drawn if each render takes `cost_ms`.
     fn drawn(cost_ms: f64) -> usize {
         let pace = Pace::default();
         let draw = |frame: u32| {
@@ -60,13 +59,13 @@ mod tests {
     }
 
     #[test]
-    fn what_is_drawn_quickly_is_drawn_at_each_frame() {
+    fn fast_renders_run_on_every_frame() {
         assert_eq!(drawn(1.0), 60);
         assert_eq!(drawn(4.0), 60);
     }
 
     #[test]
-    fn what_takes_longer_leaves_frames_out_but_never_stands_still() {
+    fn slow_renders_skip_frames_but_never_stop() {
         assert_eq!(drawn(7.0), 30);
         assert_eq!(drawn(1_000.0), 20);
     }

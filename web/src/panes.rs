@@ -1,20 +1,20 @@
-//! What can be looked at: the panes of a small screen, and the tabs beside the stage.
+//! The panes of a small screen, and the tabs of the side pane.
 
 use crate::language::say;
 use yew::AttrValue;
 
-/// What a small screen shows; a large one shows all.
+/// The pane that a small screen shows. A large screen shows all of them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Pane {
     Lesson,
-    /// The picture, with as much of the console as one needs.
+    /// The diagram, with a small console.
     #[default]
     Cluster,
-    /// The console, with as little of the picture as one can read.
+    /// The console, with a small diagram.
     Console,
-    /// What stands beside the stage on a large screen.
+    /// The side pane of a large screen.
     Members,
-    /// The same, at the events.
+    /// The side pane, on the events tab.
     Log,
 }
 
@@ -43,7 +43,7 @@ impl Pane {
     }
 }
 
-/// What stands beside the stage.
+/// A tab of the side pane.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Tab {
     #[default]

@@ -6,26 +6,26 @@ use draw::texts;
 use frame::{MEMBERS_MAX, PROFILES, Scene, SessionOptions};
 use std::rc::Rc;
 
-/// The language of a test: see `draw::pseudo`. Nobody chooses it.
+/// A pseudo-locale for tests, not offered in the selector. See `draw::pseudo`.
 const PSEUDO: &str = "en-XA";
 
-/// What the address asks for, and what in it was not understood.
+/// The parsed URL parameters, and messages for the invalid ones.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Params {
     pub(crate) options: SessionOptions,
-    /// Each member in a worker of its own.
+    /// Run each member in a separate worker.
     pub(crate) workers: bool,
-    /// False keeps completion off, whatever is remembered: for exams.
+    /// False disables completion regardless of the saved settings, for exams.
     pub(crate) completion: bool,
-    /// The language that the address asks for, whatever is remembered; empty for none.
+    /// The language from the URL, which overrides the saved one; empty for none.
     pub(crate) language: String,
-    /// What the session begins with, if it is a scene; of one that is still to be read, the name.
+    /// The scene to start with. Until it has loaded, only its name is set.
     pub(crate) scene: Option<Rc<Scene>>,
-    /// A drill to begin with, with the values of the seed.
+    /// The drill to start with. The seed determines its values.
     pub(crate) drill: Option<String>,
     /// A lesson to begin with.
     pub(crate) lesson: Option<LessonLink>,
-    /// The address asks for nothing, but maybe for a language.
+    /// The URL has no parameters other than the language.
     pub(crate) is_bare: bool,
     /// One sentence for each bad value; the default is used instead.
     pub(crate) complaints: Vec<String>,
@@ -40,8 +40,8 @@ pub(crate) struct LessonLink {
 }
 
 impl Params {
-    /// The release that this browser remembers is used where the address asks for nothing: a link gives
-    /// everybody the same session.
+    /// Applies the saved release only if the URL is bare, so that a link gives every visitor the
+    /// same session.
     pub(crate) fn with_profile(mut self, remembered: Option<&str>) -> Params {
         if let Some(profile) = remembered.filter(|_| self.is_bare) {
             self.options.profile = profile.into();
@@ -50,7 +50,7 @@ impl Params {
     }
 }
 
-/// Reads the query part of the address. Unknown names are left alone: a link may carry more.
+/// Parses the URL's query string. Unknown parameters are ignored.
 pub(crate) fn parse(search: &str) -> Params {
     let mut params = Params { workers: true, completion: true, ..Params::default() };
     let mut step = None;
@@ -69,7 +69,7 @@ pub(crate) fn parse(search: &str) -> Params {
         lesson.step = step;
     }
     if params.lesson.is_some() || params.drill.is_some() {
-        // They have a session of their own, and two would start at once.
+        // Lessons and drills start a session too, and only one may start.
         params.scene = None;
     }
     params
@@ -135,7 +135,7 @@ fn take(params: &mut Params, name: &str, value: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// Drills, lessons and steps have short names of small letters, digits and hyphens.
+/// Ids of drills, lessons and steps are short and use lower-case letters, digits and hyphens.
 fn is_id(value: &str) -> bool {
     let is_part = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
     (1..=40).contains(&value.len()) && value.bytes().all(is_part)
@@ -177,7 +177,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_query_writes_parse_reads() {
+    fn params_round_trip_through_the_query_string() {
         for search in [
             "",
             "?seed=7",
@@ -199,14 +199,14 @@ mod tests {
     }
 
     #[test]
-    fn a_lesson_or_a_drill_comes_before_a_scene() {
+    fn a_lesson_or_a_drill_overrides_a_scene() {
         for search in ["?scene=split-vote&lesson=v1", "?drill=put-value&scene=split-vote"] {
             assert_eq!(parse(search).scene, None, "{search}");
         }
     }
 
     #[test]
-    fn a_link_gives_everybody_the_same_release() {
+    fn a_link_ignores_the_saved_release() {
         for (search, expected) in [
             ("", "3.7"),
             ("?language=de", "3.7"),

@@ -1,7 +1,8 @@
-//! Presenting: the same page, larger and with fewer things on it, for people in the last row.
+//! Presenter mode: the same page, larger and with fewer controls, for a projector.
 //!
-//! Who presents has a remote with two keys. On means what a class does with a demonstration: it has predicted,
-//! so the step's commands run; then they are told again, slower; then the next step comes.
+//! A presentation remote has two keys. "Next" follows a classroom demonstration: after the class
+//! has made its prediction, it runs the step's commands, then replays them slowly, then moves to
+//! the next step.
 
 use crate::keys;
 use crate::lab::Lab;
@@ -10,24 +11,24 @@ use crate::state::Event;
 use frame::{Action, StepWhat};
 use std::rc::Rc;
 
-/// What comes next.
+/// The effect of the "next" key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Next {
-    /// The step's solution, in view.
+    /// Play the step's solution visibly.
     Run,
-    /// What it set off, slower.
+    /// Replay its effects slowly.
     Again,
     Step,
-    /// Time stands still: up to the next message.
+    /// The simulation is paused: step to the next message.
     Message,
-    /// Something is under way, or there is nothing more.
+    /// Playback is in progress, or there is nothing left to do.
     Nothing,
 }
 
 impl Lab {
     pub(crate) fn present(self: &Rc<Self>, on: bool) {
         self.dispatch(Event::Present(on));
-        // There the keys of a remote are heard.
+        // The remote's keys only work outside the console's input field.
         keys::focus_picture(None);
     }
 
@@ -50,7 +51,7 @@ impl Lab {
         }
     }
 
-    /// Goes on.
+    /// Handles the "next" key.
     pub(crate) fn present_next(self: &Rc<Self>) {
         let next = self.next();
         match next {

@@ -22,7 +22,8 @@ impl Deferred {
             resolve = Some(yes);
             reject = Some(no);
         });
-        // A click's promise has no reader: its failure is shown, not reported as unhandled.
+        // Nothing awaits a click's promise, so prevent an unhandled rejection. The page shows the
+        // error.
         ignore(&promise);
         Deferred { promise, resolve, reject }
     }
@@ -41,12 +42,12 @@ impl Deferred {
     }
 }
 
-/// Nobody reads how that one ends.
+/// Marks a promise as handled, so that its rejection is not reported.
 pub(crate) fn ignore(promise: &Promise) {
     READ.with(|read| drop(promise.catch(read)));
 }
 
-/// A promise that has failed with these words.
+/// A promise rejected with this error message.
 pub(crate) fn refused(text: &str) -> Promise {
     Promise::reject(&Error::new(text))
 }

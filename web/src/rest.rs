@@ -1,8 +1,8 @@
-//! Rest: who has touched nothing for a while reads, talks or is away.
+//! Idle mode, entered after a period without user input.
 //!
-//! The conductor then sends two frames in a second as long as the cluster only beats, and heartbeats stand
-//! still. What else happens is drawn at once, and the first touch wakes all. Sixty frames a second of beats
-//! alone would take a good part of a processor, for nobody.
+//! While only heartbeats are exchanged, the conductor then sends two frames a second and heartbeats
+//! are not animated. Other events are drawn at once, and any input ends idle mode. Animating
+//! heartbeats at 60 frames a second would waste much of a CPU core.
 
 use crate::lab::Lab;
 use crate::state::Event;
@@ -11,7 +11,7 @@ use gloo::events::EventListener;
 use js_sys::Date;
 use std::rc::Rc;
 
-/// After so long without a touch: longer than a teacher talks about heartbeats.
+/// The idle timeout. It is longer than a teacher takes to explain heartbeats.
 const TIRED_MS: f64 = 120_000.0;
 
 const TOUCHES: [&str; 5] = ["pointermove", "pointerdown", "keydown", "wheel", "scroll"];
@@ -26,7 +26,7 @@ pub(crate) fn install(lab: &Rc<Lab>) {
 }
 
 impl Lab {
-    /// Somebody is here.
+    /// Records user activity.
     pub(crate) fn touch(self: &Rc<Self>) {
         self.touched_ms.set(Date::now());
         if self.state().at_rest {
@@ -35,14 +35,14 @@ impl Lab {
         }
     }
 
-    /// Rests when it is time to.
+    /// Enters idle mode once the timeout has passed.
     pub(crate) fn tire(self: &Rc<Self>) {
         if !self.state().at_rest && Date::now() - self.touched_ms.get() > TIRED_MS {
             self.dispatch(Event::Rest(true));
         }
     }
 
-    /// The frame that was asked for at rest is wanted now.
+    /// Repeats a frame request made while idle, so that it is answered immediately.
     fn ask_now(&self) {
         if self.is_asked() {
             self.send(&ToLab::WantFrame { at_rest: self.state().is_still() });

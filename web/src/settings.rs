@@ -1,7 +1,7 @@
-//! What is remembered from visit to visit: two switches, the release of etcd, the sizes of the panes, and the
-//! lines of the console's history.
+//! Settings saved between visits: two switches, the etcd release, the pane sizes and the command
+//! history.
 //!
-//! Storage may be missing, full or forbidden; then everything works for this visit alone.
+//! If storage is missing, full or blocked, they apply to this visit only.
 
 use crate::lesson::Keeping;
 use crate::line::History;
@@ -13,11 +13,11 @@ const PROBE: &str = "etcd-lab.probe";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Settings {
-    /// Tab completes and the ghost of an earlier line is shown.
+    /// Enables Tab completion and history suggestions.
     pub(crate) completion: bool,
-    /// The teacher's lines are shown.
+    /// Shows tips.
     pub(crate) teacher: bool,
-    /// The release of etcd that was chosen, one of [`PROFILES`]. None before anybody chose.
+    /// The chosen etcd release, one of [`PROFILES`]. `None` until the user chooses.
     pub(crate) profile: Option<&'static str>,
     pub(crate) panes: Panes,
 }
@@ -28,14 +28,14 @@ impl Default for Settings {
     }
 }
 
-/// How a large page is divided, in percent.
+/// The pane sizes on a large screen, in percent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Panes {
-    /// Of the width: the lesson.
+    /// The lesson's share of the width.
     pub(crate) lesson: u8,
-    /// Of what is left of it: the stage.
+    /// The main pane's share of the remaining width.
     pub(crate) stage: u8,
-    /// Of the height beside the stage: the tabs, above the console.
+    /// The tabs' share of the side column's height, above the console.
     pub(crate) tabs: u8,
 }
 
@@ -46,7 +46,7 @@ impl Default for Panes {
 }
 
 impl Panes {
-    /// `28,56,38`; none where a part would have no room.
+    /// Parses `28,56,38`. `None` if it is malformed or a pane would be too small.
     fn parse(text: &str) -> Option<Panes> {
         let mut parts = text.split(',').map(|part| part.parse().ok());
         let mut next = || parts.next().flatten().filter(|part| (10..=90).contains(part));
@@ -56,7 +56,7 @@ impl Panes {
 }
 
 impl Settings {
-    /// Reads what [`Settings::to_text`] wrote; unknown words are left alone.
+    /// Parses the output of [`Settings::to_text`], ignoring unknown words.
     fn parse(text: &str) -> Settings {
         let mut settings = Settings::default();
         for word in text.split(' ') {
@@ -112,11 +112,11 @@ pub(crate) fn save_history(history: &History) {
 }
 
 fn storage() -> Option<web_sys::Storage> {
-    // Merely asking fails where a browser forbids storage.
+    // Even accessing storage throws if the browser blocks it.
     web_sys::window()?.local_storage().ok().flatten()
 }
 
-/// Whether what is written is there at the next visit.
+/// Detects whether stored data survives until the next visit.
 pub(crate) fn keeping() -> Keeping {
     let works = |storage: &web_sys::Storage| {
         storage.set_item(PROBE, "1").is_ok() && storage.remove_item(PROBE).is_ok()
@@ -138,7 +138,7 @@ pub(crate) fn read(name: &str) -> Option<String> {
 
 pub(crate) fn write(name: &str, text: &str) {
     if let Some(storage) = storage() {
-        // A full storage forgets the newest, which is no reason to disturb anybody.
+        // If storage is full the write is lost, which is not worth reporting.
         let _ = storage.set_item(name, text);
     }
 }
@@ -148,7 +148,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn switches_come_back_as_they_were() {
+    fn settings_round_trip() {
         for completion in [true, false] {
             for teacher in [true, false] {
                 for profile in [None, Some("3.3"), Some("3.7")] {

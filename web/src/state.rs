@@ -1,4 +1,4 @@
-//! What the page knows, and how it changes: one pure reducer, no DOM.
+//! The page's state and its reducer. Pure, no DOM.
 
 use crate::cheats::Cheats;
 use crate::console::{Console, spoken};
@@ -23,12 +23,12 @@ use std::rc::Rc;
 pub(crate) struct State {
     pub(crate) params: Rc<Params>,
     pub(crate) frame: Rc<Frame>,
-    /// What is drawn: the frame, or with reduced motion the last step of it.
+    /// The frame to draw. With reduced motion it is only updated in steps.
     pub(crate) shown: Rc<Frame>,
-    /// The same, as it was when something last came of it.
+    /// Like `shown`, but only updated when more than the timing has changed.
     pub(crate) facts: Rc<Frame>,
     pub(crate) reduced_motion: bool,
-    /// Nobody has touched the page for a while.
+    /// The page is idle: there has been no user input for a while.
     pub(crate) at_rest: bool,
     /// False until the first frame.
     pub(crate) started: bool,
@@ -37,12 +37,12 @@ pub(crate) struct State {
     pub(crate) console: Rc<Console>,
     pub(crate) desks: Desks,
     pub(crate) history: Rc<History>,
-    /// Lines that may turn out to be some command's input, such as a password.
+    /// Lines kept out of the history for now, since a command may read them, as with a password.
     unsure: Vec<(u64, String)>,
     pub(crate) settings: Settings,
-    /// The newest answer to a Tab, with its call.
+    /// The latest completion response, with its call id.
     pub(crate) completed: Option<Rc<(u64, Completion)>>,
-    /// What was last put into the console's line from elsewhere, with a number of its own.
+    /// The last text inserted into the input line from elsewhere, with a sequence number.
     pub(crate) insert: Option<Rc<(u64, String)>>,
     /// Files that programs have opened in the editor; the first one is shown.
     pub(crate) edits: Rc<Vec<Editing>>,
@@ -54,25 +54,25 @@ pub(crate) struct State {
     pub(crate) tab: Tab,
     pub(crate) keepalives: bool,
     pub(crate) hides_heartbeats: bool,
-    /// What Kubernetes keeps is on the stage, in place of the picture.
+    /// The main pane shows the Kubernetes registry instead of the diagram.
     pub(crate) shows_registry: bool,
-    /// Drawn for people in the last row.
+    /// Presenter mode is on.
     pub(crate) presents: bool,
     pub(crate) dialog: Dialog,
     pub(crate) measure: Measure,
-    /// Complaints and failures, as a banner; each can be dismissed unless it is the end.
+    /// Dismissible warnings for the banner.
     pub(crate) notices: Rc<Vec<String>>,
     pub(crate) fatal: Option<String>,
-    /// For the live region of the picture.
+    /// The text of the diagram's live region.
     pub(crate) news: String,
     /// For the live region of the console.
     pub(crate) said: String,
     pub(crate) drill: Rc<Drilling>,
     pub(crate) learning: Rc<Learning>,
     pub(crate) keyspace: Rc<Keyspace>,
-    /// The page's second module is there.
+    /// The second wasm module has loaded.
     pub(crate) has_all: bool,
-    /// Size of the picture's pane in pixels.
+    /// The size of the diagram's pane, in pixels.
     pub(crate) size: (f64, f64),
 }
 
@@ -94,7 +94,7 @@ pub(crate) struct Editing {
     pub(crate) text: String,
 }
 
-/// The measurement in the honest panel.
+/// The state of the benchmark in the `Honest` dialog.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) enum Measure {
     #[default]
@@ -104,7 +104,7 @@ pub(crate) enum Measure {
     Failed(String),
 }
 
-/// What can change the state.
+/// An event that changes the state.
 #[derive(Clone, Debug)]
 pub(crate) enum Event {
     FromLab(FromLab),
@@ -122,24 +122,24 @@ pub(crate) enum Event {
     Interrupted {
         typed: String,
     },
-    /// What earlier visits left.
+    /// The settings and history saved by earlier visits.
     Remembered(Settings, History),
     Settings(Settings),
     /// Puts a text into the console's line.
     Insert(String),
-    /// The editor of that number was closed.
+    /// The editor with this id was closed.
     Edited(u64),
     Cheats(Cheats),
     Drill(Drilling),
     Learning(Box<Learning>),
     Keys(KeysEvent),
-    /// A look at keys went out with that call, at that wall time in milliseconds.
+    /// A key query was sent: its call id, its ranges and the wall time in milliseconds.
     KeysAsked(u64, Vec<LookRange>, f64),
     Params(Params),
     /// For the live region of the console.
     Say(String),
     ClearConsole,
-    /// Goes to the console of that host.
+    /// Switches to the console of this host.
     Desk(String),
     Select(Option<String>),
     Show(Pane),
@@ -157,7 +157,7 @@ pub(crate) enum Event {
     Sized(f64, f64),
     ReducedMotion(bool),
     Rest(bool),
-    /// The page's second module has come.
+    /// The second wasm module has loaded.
     HasAll,
 }
 
@@ -171,7 +171,7 @@ impl State {
             profile: params.options.profile.clone(),
             ..draw::placeholder(params.options.members)
         };
-        // Where a scene's script is entered before anybody has answered.
+        // A scene's script is echoed on this host before the first frame arrives.
         if let (Some(host), Some(machine)) =
             (frame.hosts.first_mut(), params.options.machines.first())
         {
@@ -219,7 +219,7 @@ impl State {
         }
     }
 
-    /// This session's state with what belongs to the page and not to a session, as `other` has it.
+    /// This session's state, with the page-wide fields taken from `other`.
     pub(crate) fn on_the_page_of(self, other: &State) -> State {
         State {
             reduced_motion: other.reduced_motion,
@@ -245,14 +245,16 @@ impl State {
         }
     }
 
-    /// Nobody has named a release, here or in the address, and nothing else has the attention.
+    /// Whether to offer the newest release: none was chosen here or in the URL, and no lesson or
+    /// drill is open.
     pub(crate) fn offers_release(&self) -> bool {
         let is_busy = self.drill.open || self.learning.open;
         let is_newest = self.params.options.profile == PROFILE_OF_TODAY;
         self.params.is_bare && self.settings.profile.is_none() && !is_busy && !is_newest
     }
 
-    /// The cluster runs, so that nothing waits for the second module, or somebody waits for that.
+    /// Whether to load the second module: start-up is over, or the user opened something that needs
+    /// it.
     pub(crate) fn wants_all(&self) -> bool {
         let has_opened = self.is_modal() || self.drill.open || self.learning.open;
         self.ready || has_opened || self.tab != Tab::default()
@@ -326,7 +328,7 @@ impl State {
             Event::Fatal(text) => self.fatal = Some(text),
             Event::Sized(width, height) => {
                 self.size = (width, height);
-                // Another one to whoever compares, so that its rows are counted again.
+                // A new `Rc` makes the key panel re-render and measure its rows again.
                 self.keyspace = Rc::new((*self.keyspace).clone());
             }
             Event::ReducedMotion(on) => self.reduced_motion = on,
@@ -360,7 +362,7 @@ impl State {
                 self.console_of(call).output(call, &text);
             }
             FromLab::Done { call, code, after, .. } => {
-                // What a scene begins with is over before anybody looks.
+                // Do not replay a scene's setup commands.
                 if self.ready {
                     self.telling.hear(&after, &self.frame);
                 }
@@ -393,7 +395,7 @@ impl State {
             | FromLab::Profile { .. }
             | FromLab::Drill { .. }
             | FromLab::Judged { .. }
-            // What the second module has asked for.
+            // Responses for the second module.
             | FromLab::Kubernetes { .. } => {}
         }
     }
@@ -412,7 +414,7 @@ impl State {
         self.sure(call);
     }
 
-    /// A line belongs to the history once it is known to be no input of the command that runs.
+    /// Adds a line to the history, or defers that if a running command may read it as input.
     fn remember(&mut self, call: u64, line: &str) {
         if self.console.running() == 0 || self.console.is_continuing() {
             Rc::make_mut(&mut self.history).push(line);
@@ -428,7 +430,7 @@ impl State {
         }
     }
 
-    /// Tab completes: it is neither switched off nor forbidden by the address.
+    /// Whether completion is enabled in the settings and allowed by the URL.
     pub(crate) fn completes(&self) -> bool {
         self.settings.completion && self.params.completion
     }
@@ -465,24 +467,25 @@ impl State {
         }
     }
 
-    /// With reduced motion the picture changes twice in a second, at a hold, and with news.
+    /// With reduced motion the diagram updates only twice a second, when paused, and for
+    /// announcements.
     fn is_step(&self, frame: &Frame) -> bool {
         let passed_us = frame.time_us.abs_diff(self.shown.time_us);
         !self.reduced_motion || frame.held || passed_us >= frame.rate_us / 2
     }
 
-    /// A scene's commands run, and nobody is meant to look on yet.
+    /// Whether a scene's setup commands are still running.
     pub(crate) fn sets_up(&self) -> bool {
         !self.ready && self.params.scene.as_ref().is_some_and(|scene| !scene.script.is_empty())
     }
 
-    /// Nobody wants to see heartbeats move.
+    /// Whether heartbeats should not be animated.
     pub(crate) fn is_still(&self) -> bool {
         self.reduced_motion || self.at_rest
     }
 }
 
-/// Which of the offered speeds is the present one.
+/// The speeds that the page offers, with their labels.
 pub(crate) const SPEEDS: [(&str, Speed); 6] = texts([
     ("1/100", Speed::Ppm(10_000)),
     ("1/20", Speed::Ppm(50_000)),
@@ -559,7 +562,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_command_reads_is_no_line_of_the_history() {
+    fn input_read_by_a_command_stays_out_of_the_history() {
         let mut state = state();
         send(&mut state, 1, "etcdctl user add root");
         send(&mut state, 2, "secret");
@@ -573,7 +576,7 @@ mod tests {
     }
 
     #[test]
-    fn the_second_module_comes_with_the_cluster_or_when_something_of_it_is_opened() {
+    fn the_second_module_loads_when_ready_or_on_demand() {
         for (event, wanted) in [
             (Event::FromLab(FromLab::Ready), true),
             (Event::Open(Dialog::Help), true),
@@ -588,11 +591,11 @@ mod tests {
     }
 
     #[test]
-    fn the_newest_release_is_offered_to_who_has_another() {
+    fn the_newest_release_is_offered_when_an_older_one_runs() {
         for (profile, offered) in [("3.4", true), (PROFILE_OF_TODAY, false)] {
             let mut params = crate::params::parse("");
             params.options.profile = profile.into();
-            // At once, so that nothing moves when the cluster runs.
+            // Offered from the start, so that the layout does not shift once the cluster runs.
             assert_eq!(State::new(params).offers_release(), offered, "{profile}");
         }
     }
@@ -612,7 +615,7 @@ mod tests {
     }
 
     #[test]
-    fn the_teacher_is_heard_only_where_he_is_wanted() {
+    fn tips_are_announced_only_when_enabled() {
         for (teacher, heard) in [(true, true), (false, false)] {
             let mut state = state();
             state.reduce(Event::Settings(Settings { teacher, ..Settings::default() }));
@@ -626,7 +629,7 @@ mod tests {
     }
 
     #[test]
-    fn the_address_forbids_completion_whatever_is_remembered() {
+    fn the_url_disables_completion_regardless_of_settings() {
         for (search, remembered, on) in
             [("", true, true), ("", false, false), ("?completion=0", true, false)]
         {
@@ -638,7 +641,7 @@ mod tests {
     }
 
     #[test]
-    fn a_refused_act_fails_in_words() {
+    fn a_rejected_action_prints_its_error() {
         let mut state = state();
         state.reduce(Event::Echoed { call: 1, line: "lab wipe m1".into() });
         let refused = FromLab::Acted { call: 1, result: Err("m1 is running".into()) };
@@ -660,7 +663,7 @@ mod tests {
     }
 
     #[test]
-    fn with_reduced_motion_the_picture_moves_in_steps_and_never_hides_news() {
+    fn reduced_motion_updates_in_steps_and_on_every_announcement() {
         let mut state = state();
         state.reduce(Event::ReducedMotion(true));
         let at = |time_us: u64, leader: &str| match frame(leader, false) {
@@ -684,7 +687,7 @@ mod tests {
     }
 
     #[test]
-    fn a_selection_ends_with_its_member() {
+    fn the_selection_is_cleared_when_its_member_is_removed() {
         let mut state = state();
         state.reduce(Event::FromLab(frame("m1", false)));
         state.reduce(Event::Select(Some("m3".into())));

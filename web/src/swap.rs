@@ -1,9 +1,9 @@
-//! Another session on the page, while the one before it is put aside: held, and as it was.
+//! Runs another session on the page while the previous one is suspended.
 //!
-//! A drill runs so, a lesson where the page was used before, and what a lesson shows. A session put aside
-//! keeps its worker and its state; its messages still arrive and change that state, and its promises are
-//! still settled. Sessions are put aside one on the other: the playground, a lesson above it, and what is
-//! shown or drilled above that. So what was done before does not matter to a drill, and is not lost.
+//! Drills and "show me" run this way, as does a lesson if the page's session was already used. A
+//! suspended session is paused but keeps its worker and state; its messages still update that
+//! state, and its promises still settle. Suspended sessions form a stack: the playground, then a
+//! lesson, then a drill or "show me". Earlier work therefore neither affects a drill nor gets lost.
 
 use crate::conductor::{self, Conductor};
 use crate::lab::{Lab, Session};
@@ -13,24 +13,24 @@ use frame::{Action, FromLab, ToLab};
 use gloo::timers::callback::Timeout;
 use std::rc::Rc;
 
-/// A session that is not on the page.
+/// A suspended session.
 pub(crate) struct Aside {
     session: Session,
     state: State,
-    /// It was running, and goes on when it comes back.
+    /// It was running, so it is unpaused when restored.
     resumes: bool,
 }
 
-/// What becomes of the session that is on the page when another starts.
+/// The fate of the active session when another starts.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Before {
-    /// It comes back.
+    /// It is suspended and restored later.
     Waits,
     Ends,
 }
 
 impl Lab {
-    /// Starts another session and gives back its number.
+    /// Starts another session and returns its number.
     pub(crate) fn start_another(
         self: &Rc<Self>,
         params: Params,
@@ -41,7 +41,7 @@ impl Lab {
         let waits = before == Before::Waits;
         let resumes = waits && !self.state().frame.held;
         if resumes {
-            // Without a block in its console: nobody has typed it.
+            // Not echoed in the console, since the user did not ask for it.
             self.quietly(Action::Hold);
         }
         let session = self.take_session();
@@ -56,7 +56,7 @@ impl Lab {
         Ok(self.start_session(worker))
     }
 
-    /// Ends the session on the page and brings back the one that was put aside last.
+    /// Ends the active session and restores the most recently suspended one.
     pub(crate) fn bring_back(self: &Rc<Self>) {
         let Some(aside) = self.asides.borrow_mut().pop() else { return };
         if let Some(session) = self.take_session() {
@@ -71,7 +71,7 @@ impl Lab {
         self.draw_anew();
     }
 
-    /// A message of a session that is not on the page.
+    /// Handles a message from a suspended session.
     pub(crate) fn hear_aside(self: &Rc<Self>, number: u64, message: FromLab) {
         self.on_aside(number, move |aside| {
             if let FromLab::Frame(_) = message {
@@ -81,7 +81,7 @@ impl Lab {
         });
     }
 
-    /// It cannot go on. What is not aside either has ended already.
+    /// Records a fatal error in a suspended session. Sessions that have ended are ignored.
     pub(crate) fn fail_aside(self: &Rc<Self>, number: u64, text: String) {
         self.on_aside(number, move |aside| aside.state.reduce(Event::Fatal(text)));
     }
@@ -95,7 +95,7 @@ impl Lab {
 
     fn end_session(self: &Rc<Self>, session: Session) {
         self.refuse(session.number, "the session has ended");
-        // Not from within its own listener: a listener must not be freed while it runs.
+        // Deferred, because a listener must not be freed while it runs.
         let conductor: Conductor = session.conductor;
         Timeout::new(0, move || drop(conductor)).forget();
     }

@@ -1,5 +1,5 @@
-//! The time line's memory: who led in which term, when, as far as the page has seen. With several
-//! clusters it is about the first member's.
+//! The timeline's data: the leader of each term, as observed by the page. With several clusters it
+//! follows the first member's cluster.
 
 use frame::{Frame, LogKind, Micros};
 
@@ -8,11 +8,11 @@ use frame::{Frame, LogKind, Micros};
 pub(crate) struct Span {
     pub(crate) from_us: Micros,
     pub(crate) term: u64,
-    /// Empty while nobody leads.
+    /// Empty while there is no leader.
     pub(crate) leader: String,
 }
 
-/// A moment worth a mark: what a person did, a fault, a violation.
+/// A marked event: a user action, a fault or a violation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Mark {
     pub(crate) at_us: Micros,
@@ -27,12 +27,12 @@ pub(crate) struct Tape {
     pub(crate) marks: Vec<Mark>,
 }
 
-/// Older spans and marks are dropped beyond these: the tape is a picture, not the record.
+/// Older spans and marks are dropped beyond these limits; the timeline is not a full record.
 const SPANS_MAX: usize = 400;
 const MARKS_MAX: usize = 300;
 
 impl Tape {
-    /// Takes one frame in. True when something has changed.
+    /// Updates the timeline from a frame. Returns true if it changed.
     pub(crate) fn take(&mut self, frame: &Frame) -> bool {
         let spans = self.take_span(frame);
         let marks = self.take_marks(frame);
@@ -53,7 +53,7 @@ impl Tape {
         if self.spans.last().is_some_and(same) {
             return false;
         }
-        // The first leader came before the first frame that shows it.
+        // The first leader was elected before the first frame that shows it.
         let from_us = match (self.spans.len(), frame.first_leader_us) {
             (1, Some(first)) if first <= frame.time_us => first,
             (0, Some(first)) => {

@@ -1,7 +1,9 @@
-//! Stories on the page: what one command set off, told in the picture in about two and a half seconds.
+//! Replays (`Story`): the messages caused by one command, animated in the diagram in about 2.5
+//! seconds.
 //!
-//! The console and the page API wait for none of it. A story begins when a call has its answer, or when a press
-//! has led to another leader; the next command or press ends it at once. It can be told again, slower.
+//! The console and the page API do not wait for a replay. One starts when a call returns, or when a
+//! user action has led to a new leader; the next command or click ends it at once. It can be
+//! repeated more slowly.
 
 use crate::lab::Lab;
 use crate::state::{Event, State};
@@ -12,50 +14,51 @@ use gloo::timers::callback::Timeout;
 use js_sys::Date;
 use std::rc::Rc;
 
-/// How much longer it takes when it is told again.
+/// The slowdown factor of a repeated replay.
 const AGAIN: f64 = 3.0;
-/// With less motion a story is told in steps of so many milliseconds.
+/// With reduced motion, a replay advances in steps of this length.
 const STEP_MS: u32 = 500;
-/// An election so long after a press was not caused by it.
+/// An election later than this after a user action is not attributed to it.
 const CAUSED_US: Micros = 10_000_000;
-/// Messages are kept for so long, and a story is waited for no longer.
+/// How long messages are kept. A replay is given up after twice this time.
 const KEPT_US: Micros = 2_000_000;
-/// The picture waits for a story for so long at most: more than a write takes, and less than an eye sees.
+/// How long the diagram may freeze while it waits for a replay: longer than a write takes, but too
+/// short to notice.
 const STILL_US: Micros = 100_000;
 
-/// What is told, or was told last.
+/// The current or most recent replay.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Telling {
-    /// The messages of the last seconds, as frames have shown them; the newest last.
+    /// The messages seen in the frames of the last few seconds, newest last.
     flights: Rc<Vec<Flight>>,
     wanted: Option<Wanted>,
-    /// The last story, and how things stood at its end: later ones are no part of it.
+    /// The last replay and the frame at its end. Later frames are not part of it.
     pub(crate) story: Option<Rc<(Story, Rc<Frame>)>>,
-    /// How much slower than the first time it is told; none while nothing is told.
+    /// The slowdown factor; `None` while no replay is playing.
     slower: Option<f64>,
-    /// When its telling began, by the wall clock; none before its first moment was drawn.
+    /// The wall-clock start of playback; `None` until its first frame has been drawn.
     from_ms: Option<f64>,
-    /// The moment that is told now, for the picture.
+    /// The replay's current frame, for the diagram.
     pub(crate) frame: Option<Rc<Frame>>,
-    /// How things stood when a command was entered. The picture stays there while there may be a story
-    /// of it, which would else be seen to end before it begins.
+    /// The frame at which a command was entered. The diagram freezes on it while a replay may
+    /// follow, so that the outcome is not shown before the replay starts.
     before: Option<Rc<Frame>>,
-    /// When somebody last pressed something, in virtual time, and who led then.
+    /// The virtual time of the last user action, and the leader at that time.
     pressed: Option<(Micros, Option<String>)>,
 }
 
-/// A story that can be told as soon as its last message was seen.
+/// A replay that starts as soon as its last message has been seen.
 #[derive(Clone, Debug, PartialEq)]
 struct Wanted {
     since_us: Micros,
-    /// Who won which term, if it is about that.
+    /// The winner and term, if the replay is of an election.
     election: Option<(String, u64)>,
 }
 
 #[derive(Clone, Debug)]
 pub(crate) enum TellingEvent {
     Pressed,
-    /// That many milliseconds of the wall clock are it now.
+    /// The current wall-clock time, in milliseconds.
     Now(f64),
     Again,
     Ends,
@@ -70,7 +73,7 @@ impl Telling {
         self.end();
         let Some(told) = &self.story else { return };
         let (story, after) = &**told;
-        // What is drawn next is its beginning already.
+        // The very next render shows the replay's first frame.
         self.frame = Some(Rc::new(story.frame(0.0, after)));
         self.slower = Some(slower);
     }
@@ -79,12 +82,12 @@ impl Telling {
         (self.slower, self.from_ms, self.frame, self.before) = (None, None, None, None);
     }
 
-    /// A command was entered; this is drawn now.
+    /// Freezes the diagram on `drawn` when a command is entered.
     pub(crate) fn expect(&mut self, drawn: &Rc<Frame>) {
         self.before = is_live(drawn).then(|| Rc::clone(drawn));
     }
 
-    /// A command has ended: the next frame has all that its last call set off.
+    /// Handles a finished command. The next frame has all the messages caused by its last call.
     pub(crate) fn hear(&mut self, after: &After, now: &Frame) {
         match after.last_call.as_ref().filter(|_| is_live(now)) {
             Some(call) => {
@@ -94,7 +97,7 @@ impl Telling {
         }
     }
 
-    /// A frame has come.
+    /// Handles a new frame.
     pub(crate) fn see(&mut self, now: &Rc<Frame>) {
         let is_late = |before: &Rc<Frame>| now.time_us > before.time_us + STILL_US;
         if !is_live(now) || self.before.as_ref().is_some_and(is_late) {
@@ -113,7 +116,7 @@ impl Telling {
         {
             let since_us = now.time_us.saturating_sub(KEPT_US);
             self.wanted = Some(Wanted { since_us, election: Some(elected) });
-            // Who leads now is no news any more.
+            // Replay this election only once.
             self.pressed = None;
         }
         let Some(Wanted { since_us, election }) = &self.wanted else { return };
@@ -156,7 +159,7 @@ impl Telling {
     }
 }
 
-/// Any press ends a story: who acts wants to see what is.
+/// Any pointer press ends a replay, since a user who acts needs to see the current state.
 pub(crate) fn install(lab: &Rc<Lab>) {
     let Some(document) = web_sys::window().and_then(|w| w.document()) else { return };
     let lab = Rc::clone(lab);
@@ -168,20 +171,21 @@ pub(crate) fn install(lab: &Rc<Lab>) {
     .forget();
 }
 
-/// Who leads a majority of the first cluster, and in which term.
+/// The name and term of the first cluster's leader, if it has a quorum.
 fn leader(frame: &Frame) -> Option<(String, u64)> {
     let clusters = draw::clusters(frame);
     let leader = clusters.first().and_then(draw::Cluster::leading);
     leader.map(|leader| (leader.name.clone(), leader.term))
 }
 
-/// Time runs as in life: slower, a story tells nothing that was not seen, and faster nobody looks.
+/// Whether the simulation runs in real time. At lower speeds a replay adds nothing, and at higher
+/// ones it is not wanted.
 fn is_live(frame: &Frame) -> bool {
     !frame.held && frame.speed == Speed::default()
 }
 
 impl State {
-    /// What the picture shows: a moment of a story, the one before it, or the present one.
+    /// The frame for the diagram: the replay's, the frozen one before a replay, or the current one.
     pub(crate) fn drawn(&self) -> Rc<Frame> {
         let Telling { frame, before, .. } = &self.telling;
         Rc::clone(frame.as_ref().or(before.as_ref()).unwrap_or(&self.shown))
@@ -189,7 +193,7 @@ impl State {
 }
 
 impl Lab {
-    /// Goes on with the story, if one is told. Called after each drawing.
+    /// Advances the replay, if one is playing. Called after every render.
     pub(crate) fn tell(self: &Rc<Self>) {
         if !self.state().telling.is_on() {
             return;
@@ -210,7 +214,7 @@ impl Lab {
         }
     }
 
-    /// Tells the last story anew.
+    /// Repeats the last replay.
     pub(crate) fn tell_again(self: &Rc<Self>) {
         self.dispatch(Event::Telling(TellingEvent::Again));
     }
@@ -238,7 +242,7 @@ mod tests {
     }
 
     #[test]
-    fn a_story_is_told_until_its_end_or_the_next_press() {
+    fn a_replay_runs_until_its_end_or_the_next_action() {
         let frame = |time_us, flights| Rc::new(Frame { time_us, flights, ..Frame::default() });
         let mut telling = Telling::default();
         telling.see(&frame(100, put()));
@@ -263,7 +267,7 @@ mod tests {
     }
 
     #[test]
-    fn what_came_later_is_no_part_of_a_story() {
+    fn later_frames_are_not_part_of_a_replay() {
         let member = |commit| frame::MemberView { commit, ..frame::MemberView::default() };
         let frame = |commit, flights| {
             Rc::new(Frame { flights, members: vec![member(commit)], ..Frame::default() })
@@ -277,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    fn the_picture_shows_no_write_before_its_story() {
+    fn the_diagram_shows_no_write_before_its_replay() {
         let at = |time_us, flights| {
             let frame = Frame { time_us, flights, ..Frame::default() };
             Event::FromLab(FromLab::Frame(Box::new(frame)))
@@ -288,7 +292,7 @@ mod tests {
             state.reduce(at(500, Vec::new()));
             let (host, line) = ("client".into(), "etcdctl put a 1".into());
             state.reduce(Event::Sent { call: 1, host, line });
-            // It is under way, and then over before its command has ended.
+            // The write is in flight, and then completes before its command finishes.
             state.reduce(at(10_000, put()[..1].to_vec()));
             state.reduce(at(26_000, put()));
             assert_eq!((state.frame.time_us, state.drawn().time_us), (26_000, 500));

@@ -1,5 +1,5 @@
-//! Lessons on the page: what is fetched, which session they run in, what a learner's presses do, and
-//! what is kept of it.
+//! Runs lessons: fetching them, choosing their session, handling the learner's actions and saving
+//! progress.
 
 use super::{Done, Index, Learning, Phase, Player, Progress, Run, text_in};
 use crate::fetch::fetch;
@@ -21,7 +21,7 @@ use wasm_bindgen::JsCast;
 const PROGRESS: &str = "etcd-lab.lessons";
 
 impl Lab {
-    /// Reads what earlier visits left, and begins where the address or the last visit says.
+    /// Loads the saved progress and opens the lesson named in the URL, or the one last open.
     pub(crate) fn lesson_from_address(self: &Rc<Self>) {
         let progress = settings::read(PROGRESS).and_then(|text| Progress::parse(&text).ok());
         let keeping = settings::keeping();
@@ -45,8 +45,8 @@ impl Lab {
         }
     }
 
-    /// The browser's Back and Forward go from step to step. What a learner comes back to is a step as it
-    /// begins; without a lesson the pane closes.
+    /// Follows the browser's Back and Forward between steps. The step restarts from its beginning;
+    /// if the URL names no lesson, the lesson is left.
     pub(crate) fn lesson_follow_address(self: &Rc<Self>) {
         let search = web_sys::window().and_then(|window| window.location().search().ok());
         let link = params::parse(&search.unwrap_or_default()).lesson;
@@ -71,13 +71,13 @@ impl Lab {
             self.fetch_index();
             catch_focus("[data-testid=lesson-title]".into());
         } else {
-            // Whoever puts the lesson aside looks at all keys.
+            // Closing the pane clears the lesson's key filter.
             self.dispatch(Event::Keys(KeysEvent::Lent(None)));
         }
         self.tell_place();
     }
 
-    /// The lesson from its first step, or from where the learner left it.
+    /// Opens a lesson at its first step, or where the learner left it.
     pub(crate) fn lesson_begin(self: &Rc<Self>, id: String) {
         let step = {
             let state = self.state();
@@ -101,17 +101,17 @@ impl Lab {
         self.with_index(move |index| lab.fetch_lesson(&index, step.clone()));
     }
 
-    /// Reads the index once the cluster runs: it is no part of what the first leader waits for.
+    /// Fetches the lesson index. Called once the cluster runs, so that it does not delay start-up.
     pub(super) fn fetch_index(self: &Rc<Self>) {
         self.with_index(|_| {});
     }
 
     fn with_index(self: &Rc<Self>, then: impl Fn(Rc<LessonIndex>) + Clone + 'static) {
-        // What went wrong stands in the pane.
+        // The pane shows any error.
         self.read_index(move |index| drop(index.map(&then)));
     }
 
-    /// Gives the index once it is there, or why it is not.
+    /// Calls `then` with the index once it has loaded, or with the error.
     pub(crate) fn read_index(
         self: &Rc<Self>,
         then: impl Fn(Result<Rc<LessonIndex>, String>) + Clone + 'static,
@@ -151,7 +151,7 @@ impl Lab {
         let lab = Rc::clone(self);
         fetch("fetchLessons", Some(&text.file), move |bytes| {
             let lesson = bytes.and_then(|bytes| frame::decode(&Uint8Array::new(&bytes).to_vec()));
-            // Somebody may have chosen another one meanwhile.
+            // The user may have chosen another lesson meanwhile.
             if lab.state().learning.awaited.as_deref() != Some(awaited.as_str()) {
                 return;
             }
@@ -165,8 +165,8 @@ impl Lab {
         });
     }
 
-    /// The page speaks another language: the open lesson too, if it can. It goes on where it is; reasons
-    /// follow with the next step.
+    /// Switches the open lesson to the page language, if it is translated. The position is kept;
+    /// the reasons for unmet goals switch with the next step.
     pub(crate) fn lesson_in_other_words(self: &Rc<Self>) {
         let Some(lesson) = self.state().learning.lesson.clone() else { return };
         let card = self.state().learning.cards().iter().find(|card| card.id == lesson.id).cloned();
@@ -206,8 +206,8 @@ impl Lab {
         self.lesson_start(target, had_lesson);
     }
 
-    /// Starts the lesson's session and goes to a step. The page's own session serves where it is what the
-    /// lesson wants and nobody has used it; one that was used is put aside.
+    /// Starts the lesson's session and goes to a step. The page's session is reused if it is unused
+    /// and has the lesson's options; otherwise it is suspended.
     fn lesson_start(self: &Rc<Self>, target: usize, is_lessons: bool) {
         let Some(lesson) = self.state().learning.lesson.clone() else { return };
         let (params, is_fresh) = {
@@ -242,7 +242,8 @@ impl Lab {
         self.tell_place();
     }
 
-    /// Plays the step's solution in a copy of the session: the lesson up to here, in a session of its own.
+    /// "Show me": replays the lesson up to this step in a separate session and plays the solution
+    /// there.
     pub(crate) fn lesson_show(self: &Rc<Self>) {
         let (params, target) = {
             let state = self.state();
@@ -261,7 +262,7 @@ impl Lab {
         }
     }
 
-    /// Back from what was shown to the learner's own session.
+    /// Ends "show me" and returns to the learner's session.
     pub(crate) fn lesson_show_ends(self: &Rc<Self>) {
         if self.state().learning.copy.is_some() {
             self.learning(|learning| learning.copy = None);
@@ -269,7 +270,7 @@ impl Lab {
         }
     }
 
-    /// Plays the solution where the learner is, and goes on.
+    /// Plays the solution in the learner's session and moves to the next step.
     pub(crate) fn lesson_skip(self: &Rc<Self>) {
         let Some(step) = self.state().learning.step().cloned() else { return };
         let Some(id) = self.state().learning.lesson.as_ref().map(|lesson| lesson.id.clone()) else {
@@ -285,7 +286,7 @@ impl Lab {
         self.play();
     }
 
-    /// Plays the step's solution where the learner is; who presents talks instead of typing.
+    /// Plays the step's solution in the current session, so that a presenter need not type.
     pub(crate) fn lesson_run_step(self: &Rc<Self>) {
         let Some(step) = self.state().learning.step().cloned() else { return };
         self.learning(|learning| {
@@ -296,7 +297,7 @@ impl Lab {
         self.play();
     }
 
-    /// What has happened is told again, and with it the answer to what was asked before.
+    /// Records that the step was replayed, and reveals the answer to its prediction.
     pub(crate) fn lesson_retold(self: &Rc<Self>) {
         self.learning(|learning| {
             let right = learning.step().and_then(|step| step.prediction.as_ref()).map(|q| q.right);
@@ -319,7 +320,7 @@ impl Lab {
         }
     }
 
-    /// The learner enters a line or clicks an action.
+    /// Records that the learner entered a line or clicked an action.
     pub(crate) fn lesson_tried(self: &Rc<Self>) {
         let is_first = {
             let state = self.state();
@@ -331,7 +332,7 @@ impl Lab {
         }
     }
 
-    /// The step again, from how it begins.
+    /// Restarts the current step.
     pub(crate) fn lesson_reset_step(self: &Rc<Self>) {
         let at = self.state().learning.run.at;
         self.lesson_restart(at);
@@ -348,7 +349,8 @@ impl Lab {
         self.lesson_start(target, true);
     }
 
-    /// Back to all lessons. The session stays, as a playground; one that was put aside comes back.
+    /// Returns to the catalogue. A suspended session is resumed; otherwise the lesson's session
+    /// stays.
     pub(crate) fn lesson_leave(self: &Rc<Self>) {
         self.lesson_show_ends();
         self.learning(Learning::leave);
@@ -404,7 +406,7 @@ impl Lab {
         self.state().learning.progress.to_text()
     }
 
-    /// Takes in a file of progress.
+    /// Imports a progress file.
     pub(crate) fn import_progress(self: &Rc<Self>, text: &str) {
         match Progress::parse(text) {
             Ok(other) => {
@@ -416,7 +418,7 @@ impl Lab {
         }
     }
 
-    /// Keeps the place, and puts it into the address.
+    /// Updates the URL to the current session and step.
     pub(crate) fn tell_place(self: &Rc<Self>) {
         let _ = web_sys::window().and_then(|window| window.history().ok()).map(|history| {
             let link = self.link();
@@ -441,16 +443,16 @@ impl Lab {
     }
 }
 
-/// So long takes a change to be drawn, in real time.
+/// How long to wait for a change to be rendered, in wall time.
 pub(super) const DRAWN_MS: u32 = 50;
 
-/// The present address stays in the browser's history; the next place replaces its copy.
+/// Pushes a history entry, so that the current URL survives the next `tell_place`.
 fn remember_place() {
     let history = web_sys::window().and_then(|window| window.history().ok());
     let _ = history.map(|history| history.push_state(&wasm_bindgen::JsValue::NULL, ""));
 }
 
-/// Where a press has taken away what had the focus, the next thing to read gets it.
+/// If a click removed the focused element, focuses the element matching `css` instead.
 pub(super) fn catch_focus(css: String) {
     Timeout::new(DRAWN_MS, move || {
         let Some(document) = web_sys::window().and_then(|window| window.document()) else { return };
@@ -465,7 +467,7 @@ pub(super) fn catch_focus(css: String) {
     .forget();
 }
 
-/// What keeps the focus once it has it; a disabled button does not.
+/// Elements that may keep the focus. A disabled button may not.
 const HOLDS_FOCUS: &str =
     "input, textarea, select, button:enabled, .picture, .lesson-body [tabindex]";
 

@@ -1,10 +1,11 @@
-//! Changes of the text: cutting, putting back, swapping, the last word of earlier lines.
+//! Editing commands: kill, yank, transpose and yank-last-arg.
 
 use super::keys::Motion;
 use super::{History, KILLS_MAX, Last, LineEditor, words};
 
 impl LineEditor {
-    /// Where a motion leads. In a text of several lines, start and end are those of the line.
+    /// The position that a motion leads to. In multi-line text, start and end refer to the current
+    /// line.
     pub(super) fn target(&self, motion: Motion) -> usize {
         let (text, at) = (self.text.as_str(), self.cursor);
         match motion {
@@ -18,13 +19,13 @@ impl LineEditor {
         }
     }
 
-    /// Puts a text in place of a part of the line; the cursor goes behind it.
+    /// Replaces a range and puts the cursor after the new text.
     pub(super) fn replace(&mut self, start: usize, end: usize, with: &str) {
         self.text.replace_range(start..end, with);
         self.cursor = start + with.len();
     }
 
-    /// Cuts up to where the motion leads. A cut right after a cut makes one piece with it.
+    /// Kills the text up to the motion's target. Consecutive kills form one kill ring entry.
     pub(super) fn kill(&mut self, motion: Motion, joins: bool) {
         let to = self.target(motion);
         let (start, end) = (to.min(self.cursor), to.max(self.cursor));
@@ -51,7 +52,7 @@ impl LineEditor {
         self.last = Last::Yank { start, nth: 0 };
     }
 
-    /// Alt-Y after Ctrl-Y: the piece that was cut before that one.
+    /// Alt-Y after Ctrl-Y: replaces the yanked text with the previous kill ring entry.
     pub(super) fn yank_older(&mut self, last: &Last) {
         let Last::Yank { start, nth } = *last else { return };
         let nth = (nth + 1) % self.kills.len().max(1);
@@ -73,7 +74,7 @@ impl LineEditor {
         self.replace(start, end, &swapped);
     }
 
-    /// Alt-`.`: the last word of the newest line; again, that of the line before it.
+    /// Alt-`.`: inserts the last word of the previous line. Repeating it goes further back.
     pub(super) fn last_word(&mut self, last: &Last, history: &History) {
         let (start, back) = match *last {
             Last::Word { start, back } => (start, back + 1),
@@ -84,7 +85,7 @@ impl LineEditor {
                 self.replace(start, self.cursor, words::last_word(line));
                 self.last = Last::Word { start, back };
             }
-            // No older line: what was put in stays, and a further press changes nothing.
+            // No older line, so keep the inserted word. Further presses change nothing.
             None => self.last = last.clone(),
         }
     }

@@ -1,12 +1,12 @@
-//! The lines that were run, oldest first: for the arrows, Ctrl-R, and the ghost of the next line.
+//! The command history, oldest first, for the arrow keys, Ctrl-R and suggestions.
 
-/// Most lines, and most bytes of them all.
+/// Limits on the number of lines and on their total bytes.
 const LINES_MAX: usize = 1000;
 const BYTES_MAX: usize = 512 * 1024;
-/// What outlives the page: lines up to this many bytes, and so much of the newest.
+/// Limits on the saved history: the bytes of one line, and the total bytes.
 const KEPT_LINE_BYTES_MAX: usize = 2048;
 const KEPT_BYTES_MAX: usize = 64 * 1024;
-/// Stands between lines in storage; a line of several lines keeps its own breaks.
+/// Separates entries in storage, since an entry may contain newlines.
 const SEPARATOR: char = '\u{1e}';
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -16,7 +16,7 @@ pub(crate) struct History {
 }
 
 impl History {
-    /// Adds a line, but for blank ones and the twin of the newest.
+    /// Adds a line, unless it is blank or repeats the newest one.
     pub(crate) fn push(&mut self, line: &str) {
         if line.trim().is_empty() || self.lines.last().is_some_and(|newest| newest == line) {
             return;
@@ -32,13 +32,13 @@ impl History {
         self.lines.len()
     }
 
-    /// The line so many steps back; 1 is the newest.
+    /// The line `steps` back; 1 is the newest.
     pub(crate) fn back(&self, steps: usize) -> Option<&str> {
         let index = self.lines.len().checked_sub(steps).filter(|_| steps > 0)?;
         self.lines.get(index).map(String::as_str)
     }
 
-    /// How many steps back, from `from` on, a line contains this text.
+    /// How many steps back the first line containing `text` is, searching from `from`.
     pub(super) fn find(&self, text: &str, from: usize) -> Option<usize> {
         if text.is_empty() {
             return None;
@@ -46,14 +46,14 @@ impl History {
         (from..=self.lines.len()).find(|steps| self.back(*steps).is_some_and(|l| l.contains(text)))
     }
 
-    /// What the newest line that begins with this text goes on with.
+    /// The rest of the newest line that starts with `text`.
     pub(super) fn newest_after(&self, text: &str) -> Option<&str> {
         let rest = |line: &'_ str| !line.contains('\n') && line.len() > text.len();
         let found = self.lines.iter().rev().find(|line| line.starts_with(text) && rest(line))?;
         Some(&found[text.len()..])
     }
 
-    /// What is stored: the newest lines that fit, and nothing but lines.
+    /// Serialises the newest lines that fit the storage limits.
     pub(crate) fn to_storage(&self) -> String {
         let fits = |line: &&String| line.len() <= KEPT_LINE_BYTES_MAX && !line.contains(SEPARATOR);
         let mut room = KEPT_BYTES_MAX;
@@ -68,7 +68,7 @@ impl History {
         kept.join("\u{1e}")
     }
 
-    /// Reads what [`History::to_storage`] wrote; anything else is lines of some kind.
+    /// Parses the output of [`History::to_storage`]. Any other text is also accepted as lines.
     pub(crate) fn from_storage(text: &str) -> History {
         let mut history = History::default();
         for line in text.split(SEPARATOR).filter(|line| line.len() <= KEPT_LINE_BYTES_MAX) {
@@ -89,7 +89,7 @@ mod tests {
     }
 
     #[test]
-    fn blank_lines_and_neighbouring_twins_are_left_out() {
+    fn blank_lines_and_consecutive_duplicates_are_skipped() {
         let history = history(&["a", "a", "  ", "b", "a"]);
         assert_eq!(history.lines, ["a", "b", "a"]);
         assert_eq!(
@@ -100,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn it_stays_within_its_bounds() {
+    fn the_history_stays_within_its_limits() {
         let mut history = History::default();
         for number in 0..LINES_MAX + 5 {
             history.push(&number.to_string());

@@ -1,16 +1,16 @@
-//! Which key means what.
+//! The line editor's key bindings.
 //!
-//! Browsers keep some keys of readline for themselves: in a tab, Chromium never gives Ctrl-W,
-//! Ctrl-T and Ctrl-N to a page. Their Alt twins do the same here.
+//! Browsers reserve some readline keys: in a tab, Chromium never passes Ctrl-W, Ctrl-T and Ctrl-N
+//! to the page. Alt-W, Alt-T and Alt-N are bound to the same commands.
 
-/// A key as the browser tells it: `name` is its `KeyboardEvent.key`, or with Alt the plain letter.
+/// A key press. `name` is its `KeyboardEvent.key`, or the plain letter if Alt is down.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Key<'a> {
     pub(crate) name: &'a str,
     pub(crate) ctrl: bool,
     pub(crate) alt: bool,
     pub(crate) shift: bool,
-    /// Something is selected: Ctrl-C copies it.
+    /// Text is selected, so Ctrl-C copies it.
     pub(crate) selected: bool,
 }
 
@@ -20,17 +20,17 @@ pub(super) enum Motion {
     Right,
     Start,
     End,
-    /// Words of letters and digits, as Alt-B and Alt-F have them.
+    /// By alphanumeric words, like Alt-B and Alt-F.
     WordLeft,
     WordRight,
-    /// Back to a blank, as Ctrl-W has it.
+    /// Back to whitespace, like Ctrl-W.
     BlankLeft,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Command {
     Move(Motion),
-    /// Cuts from the cursor to there.
+    /// Kills from the cursor to the motion's target.
     Kill(Motion),
     /// Ctrl-D: the end of input in an empty line.
     DeleteForward,
@@ -51,7 +51,7 @@ pub(super) enum Command {
     },
 }
 
-/// The command of a key, or none where the key is the browser's.
+/// The command bound to a key, or `None` if the browser should handle it.
 pub(super) fn command(key: &Key) -> Option<Command> {
     // Both at once is AltGr on many keyboards: it types characters.
     if key.ctrl && key.alt {
@@ -77,7 +77,7 @@ pub(super) fn command(key: &Key) -> Option<Command> {
 
 fn with_ctrl(key: &Key) -> Option<Command> {
     let [letter] = key.name.as_bytes() else { return None };
-    // With Shift they are the browser's: its tools, its private window.
+    // Ctrl-Shift shortcuts belong to the browser, such as for developer tools.
     if key.shift {
         return None;
     }

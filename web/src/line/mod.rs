@@ -1,8 +1,8 @@
-//! The console's line editor: readline's usual keys on a text and a cursor. Pure, no DOM.
+//! The console's line editor: the common readline keys, on a text and a cursor. Pure, no DOM.
 //!
-//! The page's text field stays the master of plain typing (and of input methods); before each key
-//! its text and cursor are taken over with [`LineEditor::sync`], and what a key made of them is
-//! written back. Left out of readline: its configuration, macros, undo and the vi mode.
+//! The text field handles plain typing and input methods. Before each key, [`LineEditor::sync`]
+//! copies its text and cursor, and the result is written back. Readline's configuration, macros,
+//! undo and vi mode are not implemented.
 
 mod edit;
 mod history;
@@ -16,13 +16,13 @@ pub(crate) use keys::Key;
 use keys::{Command, Motion};
 use search::Search;
 
-/// Most pieces of cut text that Alt-Y goes round.
+/// The size of the kill ring.
 const KILLS_MAX: usize = 16;
 
-/// What a key comes to, beyond a changed line.
+/// The effect of a key press, apart from changes to the line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Effect {
-    /// Not a key of the editor: the browser does what it does.
+    /// The key is not bound, so the browser handles it.
     Browser,
     /// Text, cursor or search may have changed.
     Edited,
@@ -32,38 +32,38 @@ pub(crate) enum Effect {
     /// Ctrl-D in an empty line.
     EndOfInput,
     Clear,
-    /// Esc: give the focus away.
+    /// Esc: move the focus out of the field.
     Leave,
     Complete {
         back: bool,
     },
 }
 
-/// What the last key was, where the next one depends on it.
+/// The previous command, for commands that depend on it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 enum Last {
     #[default]
     Other,
-    /// A cut: the next one joins it.
+    /// A kill, which the next kill extends.
     Kill,
-    /// Put in by Ctrl-Y or Alt-Y: where, and which piece (0 is the newest).
+    /// A yank: its position and its kill ring entry (0 is the newest).
     Yank { start: usize, nth: usize },
-    /// Put in by Alt-`.`: where, and of which line back.
+    /// Alt-`.`: its position and how many lines back it went.
     Word { start: usize, back: usize },
 }
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct LineEditor {
     text: String,
-    /// In bytes, on a boundary of characters.
+    /// A byte offset on a character boundary.
     cursor: usize,
     kills: Vec<String>,
     last: Last,
-    /// How many lines the arrows have gone back, and what was typed before they did.
+    /// How far back the arrow keys are in the history. `draft` is the line typed before that.
     back: usize,
     draft: String,
     search: Option<Search>,
-    /// The text of the last search, for Ctrl-R on an empty one.
+    /// The last search query, reused by Ctrl-R with an empty query.
     searched: String,
 }
 
@@ -76,7 +76,7 @@ impl LineEditor {
         self.cursor
     }
 
-    /// Takes over what the text field holds; `cursor` in bytes.
+    /// Copies the text field's content. `cursor` is a byte offset.
     pub(crate) fn sync(&mut self, text: &str, cursor: usize) {
         if self.text != text {
             // Typed, pasted or dictated since the last key.
@@ -99,7 +99,7 @@ impl LineEditor {
         self.search = None;
     }
 
-    /// The line's prompt while a search is on: `(reverse-i-search)` and what is looked for.
+    /// The prompt during a search: `(reverse-i-search)` and the query.
     pub(crate) fn search_prompt(&self) -> Option<String> {
         self.search.as_ref().map(Search::prompt)
     }
@@ -113,7 +113,7 @@ impl LineEditor {
         history.newest_after(&self.text)
     }
 
-    /// Does what a key means. `ghost`: the offer of [`LineEditor::ghost`] is shown.
+    /// Handles a key. `ghost` is true if the suggestion from [`LineEditor::ghost`] is shown.
     pub(crate) fn press(&mut self, key: &Key, history: &History, ghost: bool) -> Effect {
         if let Some(effect) = self.press_in_search(key, history) {
             return effect;
@@ -152,7 +152,7 @@ impl LineEditor {
             }
             Command::Clear => return Effect::Clear,
             Command::Leave => return Effect::Leave,
-            // An empty line gives Tab to the page: the console is no trap.
+            // On an empty line Tab moves the focus, so the console is not a keyboard trap.
             Command::Complete { .. } if self.text.trim().is_empty() => return Effect::Browser,
             Command::Complete { back } => return Effect::Complete { back },
         }
@@ -166,7 +166,7 @@ impl LineEditor {
             self.cursor = self.text.len();
             return Effect::Edited;
         }
-        // The field's own arrows know selection and writing direction better.
+        // Leave plain arrow keys to the browser, which handles selection and text direction.
         if !key.ctrl && !key.alt {
             return Effect::Browser;
         }

@@ -1,4 +1,4 @@
-//! Ctrl-R: search back through the history while typing.
+//! Ctrl-R: incremental reverse search of the history.
 
 use super::keys::{self, Command};
 use super::{Effect, History, Key, Last, LineEditor};
@@ -9,7 +9,7 @@ pub(super) struct Search {
     /// The line that was found, as a number of steps back.
     at: Option<usize>,
     failed: bool,
-    /// The line as it was before.
+    /// The line and cursor before the search began.
     before: (String, usize),
 }
 
@@ -26,8 +26,8 @@ impl LineEditor {
             Some(Search { before: (self.text.clone(), self.cursor), ..Search::default() });
     }
 
-    /// A key during a search. None: the search is over, what it found is the line, and the key is
-    /// still to be done.
+    /// Handles a key during a search. `None` means that the search has ended with its match as the
+    /// line, and the key still has to be handled.
     pub(super) fn press_in_search(&mut self, key: &Key, history: &History) -> Option<Effect> {
         let mut search = self.search.take()?;
         let plain = !key.ctrl && !key.alt;
@@ -55,7 +55,7 @@ impl LineEditor {
             }
             (None, name) if plain && name.chars().count() == 1 => {
                 search.query.push_str(name);
-                // What was found may match the longer text as well.
+                // The current match may also match the longer query.
                 let from = search.at.unwrap_or(1);
                 self.find(search, history, from);
             }
@@ -64,14 +64,14 @@ impl LineEditor {
                 self.search = Some(search);
                 return Some(Effect::Browser);
             }
-            // Tab takes the line as an arrow does.
+            // Tab accepts the match, like an arrow key.
             (Some(Command::Complete { .. }), _) => self.last = Last::Other,
             _ => return None,
         }
         Some(Effect::Edited)
     }
 
-    /// Looks for the query from that many steps back; the line becomes what is found.
+    /// Searches for the query starting `from` steps back, and makes the match the current line.
     fn find(&mut self, mut search: Search, history: &History, from: usize) {
         self.searched.clone_from(&search.query);
         match history.find(&search.query, from) {

@@ -1,4 +1,4 @@
-//! Keys in order, and the line that they make.
+//! Tests of key sequences and the lines that they produce.
 
 use super::*;
 
@@ -35,7 +35,7 @@ fn after(start: &str, keys: &str, lines: &[&str]) -> String {
 }
 
 #[test]
-fn keys_move_cut_and_put_back() {
+fn keys_move_kill_and_yank() {
     for (start, keys, expected) in [
         ("put na|me", "C-a", "|put name"),
         ("|put name", "C-e", "put name|"),
@@ -70,7 +70,7 @@ fn keys_move_cut_and_put_back() {
 }
 
 #[test]
-fn arrows_bring_lines_back_and_what_was_typed() {
+fn arrows_recall_history_and_restore_the_draft() {
     let lines = ["first", "second", "two\nlines"];
     for (start, keys, expected) in [
         ("dra|ft", "ArrowUp", "two\nlines|"),
@@ -85,7 +85,7 @@ fn arrows_bring_lines_back_and_what_was_typed() {
 }
 
 #[test]
-fn the_last_word_of_earlier_lines_comes_by_alt_dot() {
+fn alt_dot_inserts_the_last_word_of_earlier_lines() {
     let lines = ["etcdctl get a", "etcdctl put 'b c'", "lab heal"];
     for (keys, expected) in [
         ("A-.", "x heal|"),
@@ -119,7 +119,7 @@ fn a_search_goes_back_through_the_history() {
 }
 
 #[test]
-fn the_search_says_what_it_looks_for_and_enter_runs_what_it_found() {
+fn the_search_prompt_shows_the_query_and_enter_runs_the_match() {
     let history = history(&["lab heal", "lab status"]);
     let mut editor = LineEditor::default();
     editor.press(&key("C-r"), &history, false);
@@ -150,7 +150,7 @@ fn typing_by_other_means_ends_a_search() {
 }
 
 #[test]
-fn a_ghost_is_the_newest_line_that_goes_on_and_right_takes_it() {
+fn the_newest_matching_line_is_suggested_and_right_accepts_it() {
     let history = history(&["etcdctl get a", "etcdctl put a 1", "for x\ndone"]);
     let mut editor = LineEditor::default();
     for (text, cursor, ghost) in [

@@ -1,13 +1,14 @@
 //! Where characters and words begin and end.
 
-/// True for what stands on the character before it: accents, joiners, variation selectors, skin tones.
+/// True for code points that combine with the previous one: accents, joiners, variation selectors
+/// and skin tones.
 fn leans_back(c: char) -> bool {
     matches!(c,
         '\u{300}'..='\u{36f}' | '\u{1ab0}'..='\u{1aff}' | '\u{20d0}'..='\u{20ff}'
         | '\u{200d}' | '\u{fe00}'..='\u{fe0f}' | '\u{1f3fb}'..='\u{1f3ff}')
 }
 
-/// The place one visible character to the left.
+/// The offset one visible character to the left.
 pub(super) fn previous(text: &str, at: usize) -> usize {
     let mut chars = text[..at].char_indices().rev().peekable();
     while let Some((start, c)) = chars.next() {
@@ -19,7 +20,7 @@ pub(super) fn previous(text: &str, at: usize) -> usize {
     0
 }
 
-/// The place one visible character to the right.
+/// The offset one visible character to the right.
 pub(super) fn next(text: &str, at: usize) -> usize {
     let mut before = '\0';
     for (index, c) in text[at..].char_indices() {
@@ -31,7 +32,7 @@ pub(super) fn next(text: &str, at: usize) -> usize {
     text.len()
 }
 
-/// The start of the word before the cursor; words are of letters and digits.
+/// The start of the alphanumeric word before the cursor.
 pub(super) fn word_left(text: &str, at: usize) -> usize {
     back_while(text, back_while(text, at, |c| !c.is_alphanumeric()), char::is_alphanumeric)
 }
@@ -41,7 +42,7 @@ pub(super) fn word_right(text: &str, at: usize) -> usize {
     on_while(text, on_while(text, at, |c| !c.is_alphanumeric()), char::is_alphanumeric)
 }
 
-/// Back to the blank before the word before the cursor.
+/// The start of the whitespace-delimited word before the cursor.
 pub(super) fn blank_left(text: &str, at: usize) -> usize {
     back_while(text, back_while(text, at, char::is_whitespace), |c| !c.is_whitespace())
 }
@@ -54,7 +55,7 @@ fn on_while(text: &str, at: usize, skip: impl Fn(char) -> bool) -> usize {
     text.len() - text[at..].trim_start_matches(skip).len()
 }
 
-/// The last word of a line, as the shell divides it: quotes and `\` keep blanks inside.
+/// The last shell word of a line. Quoted or escaped whitespace does not split words.
 pub(super) fn last_word(line: &str) -> &str {
     let line = line.trim_end();
     let (mut start, mut quote, mut escaped) = (0, None, false);
@@ -78,7 +79,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_step_is_what_the_eye_sees_as_one_character() {
+    fn the_cursor_moves_by_visible_characters() {
         for (text, stops) in [
             ("a\u{e9}z", vec![0, 1, 3, 4]),
             ("e\u{301}x", vec![0, 3, 4]),
@@ -101,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn the_last_word_is_the_shells() {
+    fn the_last_word_follows_shell_quoting() {
         for (line, word) in [
             ("etcdctl put a 'b c' ", "'b c'"),
             ("echo a\\ b", "a\\ b"),

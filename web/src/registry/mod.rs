@@ -1,7 +1,7 @@
-//! Kubernetes' `/registry` on the page, without its drawing: what is asked of the machines, when, and what has come.
+//! The state of the Kubernetes `/registry` panel: its queries to the machines and their results.
 //!
-//! It is a part of the second module alone, and its questions change no run. One question is open at a time; the next
-//! one follows when the members' revision has changed.
+//! It is only in the second wasm module, and its queries never affect a run. One query is pending
+//! at a time; the next is sent when the members' revision changes.
 
 mod put;
 #[cfg(test)]
@@ -15,42 +15,43 @@ use frame::kubernetes::{KubeAsk, KubeTold, Letter, ServerView, WriteView};
 use frame::{Frame, FromLab, Look, LookRange, PairView, ToLab};
 use std::rc::Rc;
 
-/// Keys whose sizes are looked at.
+/// The maximum number of keys fetched for the treemap.
 const KEYS_MAX: u32 = 20_000;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum View {
-    /// Who has written what.
+    /// The write log.
     #[default]
     Ledger,
-    /// What takes the room.
+    /// The treemap of storage use.
     Map,
-    /// Who talks to whom.
+    /// The caller graph.
     Callers,
 }
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Registry {
     pub(crate) view: View,
-    /// With the writes that only say that somebody is still there.
+    /// Include lease renewals in the write log.
     pub(crate) has_leases: bool,
     pub(crate) by_bytes: bool,
     pub(crate) server: ServerView,
     pub(crate) shares: Vec<Share>,
-    /// A write that somebody looks at.
+    /// The selected write.
     pub(crate) chosen: Option<WriteView>,
-    /// What its key has now.
+    /// The current value of its key.
     pub(crate) letter: Option<(PairView, Letter)>,
     /// Its key is gone.
     pub(crate) is_gone: bool,
-    /// The letter is being edited.
+    /// The value is being edited.
     pub(crate) is_editing: bool,
-    /// Whom somebody has asked about.
+    /// The program selected in the caller graph.
     pub(crate) program: Option<String>,
     waiting: Option<(u64, Question)>,
-    /// The revision at which each was answered last; the second answer at the same one may know more.
+    /// The revision at which the server and keys queries were last answered. Each is sent twice per
+    /// revision, since the second response may be more complete.
     answered: [(i64, u8); 2],
-    /// A value that is still to be opened.
+    /// A fetched value that has not been decoded yet.
     value: Option<PairView>,
 }
 
@@ -63,7 +64,7 @@ enum Question {
 }
 
 impl Registry {
-    /// The next question, under that number, if anything is to be asked.
+    /// The next query, with id `call`, if one is due.
     pub(crate) fn ask(&mut self, call: u64, frame: &Frame) -> Option<ToLab> {
         if self.waiting.is_some() {
             return None;
@@ -72,7 +73,7 @@ impl Registry {
         let is_due = |at: usize| self.answered[at] != (revision, 1);
         let question = match &self.chosen {
             _ if self.value.is_some() => Question::Open,
-            // What somebody edits stays as it is until he is done.
+            // Do not refresh a value while it is being edited.
             Some(write) if !self.is_editing && self.is_behind(&write.key) => Question::Value,
             _ if is_due(0) => Question::Server,
             _ if self.view == View::Map && is_due(1) => Question::Keys,
@@ -102,7 +103,7 @@ impl Registry {
         Some(message)
     }
 
-    /// The newest write of a key is not the one whose value is shown.
+    /// Whether the key has a newer write than the value shown.
     fn is_behind(&self, key: &str) -> bool {
         let newest = self.server.writes.iter().rev().find(|write| write.key == key);
         let newest = newest.map_or(0, |write| write.revision);
@@ -112,7 +113,7 @@ impl Registry {
         }
     }
 
-    /// True if this was the answer to its question.
+    /// Handles a message. Returns true if it answered the pending query.
     pub(crate) fn hear(&mut self, message: &FromLab) -> bool {
         let (FromLab::Kubernetes { call, .. } | FromLab::Looked { call, .. }) = message else {
             return false;
@@ -145,7 +146,7 @@ impl Registry {
                     self.letter = None;
                 }
             }
-            // Without a member nothing is known but what was.
+            // No member answered, so keep the previous results.
             _ => self.is_gone |= question == Question::Value,
         }
         true
@@ -154,11 +155,11 @@ impl Registry {
     pub(crate) fn choose(&mut self, write: Option<WriteView>) {
         (self.chosen, self.letter, self.value) = (write, None, None);
         (self.is_gone, self.is_editing) = (false, false);
-        // An answer that is still to come is about another key.
+        // Any pending response is for another key.
         self.waiting = None;
     }
 
-    /// What the ledger shows.
+    /// The writes shown in the write log.
     pub(crate) fn writes(&self) -> impl Iterator<Item = &WriteView> {
         self.server.writes.iter().filter(|write| self.has_leases || !is_lease(&write.key))
     }

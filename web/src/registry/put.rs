@@ -1,19 +1,19 @@
-//! The command that puts an edited object into etcd, past the API server: what one would type.
+//! Builds the shell command that puts an edited object into etcd, bypassing the API server.
 
 use frame::MemberView;
 
-/// Where kubeadm has the certificates of etcd's own machine.
+/// The TLS flags for kubeadm's certificate paths on an etcd machine.
 const TLS: &str = "--cacert /etc/kubernetes/pki/etcd/ca.crt --cert /etc/kubernetes/pki/etcd/server.crt \
     --key /etc/kubernetes/pki/etcd/server.key";
 
-/// `is_binary`: as protobuf, which `auger` makes of it.
+/// If `is_binary`, `auger` encodes the text as protobuf.
 pub(crate) fn line(member: Option<&MemberView>, key: &str, text: &str, is_binary: bool) -> String {
     let url = member.and_then(|member| member.client_urls.first());
     let tls = match url {
         Some(url) if url.starts_with("https") => format!(" --endpoints {url} {TLS}"),
         _ => String::new(),
     };
-    // A line of the text must not end it.
+    // The heredoc delimiter must not occur as a line of the text.
     let mut end = "END".to_string();
     while text.lines().any(|line| line == end) {
         end.push('_');

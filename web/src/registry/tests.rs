@@ -1,4 +1,4 @@
-//! What is asked when, and what is made of the answers.
+//! Tests of the registry panel's queries and its handling of responses.
 
 use super::*;
 use frame::kubernetes::Piece;
@@ -29,7 +29,7 @@ fn server(writes: &[WriteView]) -> KubeTold {
 }
 
 #[test]
-fn it_asks_again_when_something_was_written_and_once_more_after_that() {
+fn the_server_is_queried_twice_per_revision() {
     let mut registry = Registry::default();
     for call in [1, 2] {
         assert!(matches!(registry.ask(call, &frame(5)), Some(ToLab::Kubernetes { .. })));
@@ -43,7 +43,7 @@ fn it_asks_again_when_something_was_written_and_once_more_after_that() {
 }
 
 #[test]
-fn leases_are_shown_to_those_who_want_them() {
+fn lease_writes_are_hidden_unless_enabled() {
     let mut registry = Registry::default();
     registry.ask(1, &frame(5));
     let writes = [write(4, "/registry/leases/kube-node-lease/a"), write(5, "/registry/pods/a/b")];
@@ -54,7 +54,7 @@ fn leases_are_shown_to_those_who_want_them() {
 }
 
 #[test]
-fn a_letter_is_fetched_opened_and_fetched_again_after_the_next_write() {
+fn a_value_is_fetched_decoded_and_refetched_after_a_write() {
     let mut registry = Registry::default();
     let key = "/registry/secrets/a/b";
     registry.choose(Some(write(5, key)));
@@ -72,7 +72,7 @@ fn a_letter_is_fetched_opened_and_fetched_again_after_the_next_write() {
     registry.ask(3, &frame(6));
     registry.hear(&told(3, &server(&[write(5, key), write(6, key)])));
     open(&mut registry, 4, 6);
-    // Deleted: what was there is no longer shown as if it were.
+    // After a deletion the old value is no longer shown.
     registry.ask(6, &frame(7));
     registry.hear(&told(6, &server(&[write(7, key)])));
     registry.ask(7, &frame(7));
@@ -93,7 +93,7 @@ fn a_late_value_is_not_shown_for_another_key_nor_in_place_of_an_edit() {
 }
 
 #[test]
-fn an_edited_object_is_put_with_what_one_would_type() {
+fn an_edited_object_is_put_with_a_shell_command() {
     let plain = put_line(None, "/registry/a", "{\"kind\":\"A\"}\n", false);
     assert_eq!(plain, "etcdctl put '/registry/a' <<'END'\n{\"kind\":\"A\"}\nEND");
     let client_urls = vec!["https://172.30.1.2:2379".to_string()];

@@ -1,22 +1,25 @@
-//! Puts the page into the program when cargo installs it.
+//! Embeds the page in the binary during `cargo install`.
 //!
-//! `cargo install --git` builds in a checkout of cargo's own: there the page is built as `cargo xtask`
-//! builds it, and packed. In anybody's own checkout the program has no page, so that `cargo run` never
-//! waits for one; `ETCD_LAB_PAGE=1` puts it in there too, for `cargo install --path crates/native/cli`.
+//! `cargo install --git` builds in a checkout that cargo manages. There this script builds and
+//! packs the page with `cargo xtask`. In a developer's checkout the page is left out, so that
+//! `cargo run` does not wait for it. Set `ETCD_LAB_PAGE=1` to embed it there too, as for `cargo
+//! install --path crates/native/cli`.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// Asks for the page where it would be left out, or the reverse.
+/// Overrides whether the page is embedded.
 const VARIABLE: &str = "ETCD_LAB_PAGE";
 
-/// `.cargo/config.toml` sets it, which cargo reads in a checkout and not when it installs.
+/// Set by `.cargo/config.toml`, which cargo reads in a checkout but not during an installation.
 ///
-/// In one target folder (`CARGO_TARGET_DIR`) both builds have the same place, and cargo takes whatever lies
-/// below its own home for unchanged. So this is all that tells it to run this script again.
+/// With a shared `CARGO_TARGET_DIR`, both builds use the same output directory, and cargo assumes
+/// that files under its home never change. This variable is then the only thing that makes it rerun
+/// this script.
 const CHECKOUT_VARIABLE: &str = "ETCD_LAB_CHECKOUT";
 
-/// What cargo says to build scripts about the program being built, which is not what is built here.
+/// Prefixes of the variables that cargo sets for this build script. They must not leak into the
+/// nested build.
 const ABOUT_THE_PROGRAM: [&str; 7] = [
     "CARGO_CFG_",
     "CARGO_FEATURE_",
@@ -56,12 +59,12 @@ fn main() {
     }
 }
 
-/// Refuses to install from a target folder in which another checkout was built: cargo would take all crates of
-/// that build for this one's, and install an old program (rust-lang/cargo#13259).
+/// Refuses to install from a target directory in which another checkout was built. Cargo would
+/// reuse that build's crates and install a stale binary (rust-lang/cargo#13259).
 fn is_new_or_ours(root: &Path, note: &Path, is_cargos_own: bool) -> Result<(), String> {
     let builder = root.display().to_string();
     if is_cargos_own {
-        // What is not there has always changed: the next checkout is to be looked at too.
+        // A missing file always counts as changed, so this check also runs for the next checkout.
         println!("cargo::rerun-if-changed={}", note.with_extension("never").display());
         if let Some(other) = std::fs::read_to_string(note).ok().filter(|other| *other != builder) {
             return Err(format!(
@@ -73,7 +76,7 @@ fn is_new_or_ours(root: &Path, note: &Path, is_cargos_own: bool) -> Result<(), S
     std::fs::write(note, builder).map_err(|error| format!("{}: {error}", note.display()))
 }
 
-/// Writes an array of the scenes' files, each with its name and text: the program knows them wherever it is.
+/// Writes an array of each scene file's name and text, to embed the scenes in the binary.
 fn put_in_scenes(folder: &Path, out: &Path) -> std::io::Result<()> {
     println!("cargo::rerun-if-changed={}", folder.display());
     let mut files: Vec<PathBuf> = Vec::new();
@@ -89,7 +92,7 @@ fn put_in_scenes(folder: &Path, out: &Path) -> std::io::Result<()> {
     std::fs::write(out.join("scenes.in"), list + "]\n")
 }
 
-/// Whether cargo has made the checkout itself, to install from.
+/// Whether this is a checkout that cargo created for `cargo install --git`.
 fn is_cargos_own(manifest: &Path) -> bool {
     let parts: Vec<_> = manifest.components().map(|part| part.as_os_str()).collect();
     parts.windows(2).any(|two| two[0] == "git" && two[1] == "checkouts")
@@ -106,11 +109,12 @@ fn build(root: &Path, out: &Path, page: &Path) -> Result<(), String> {
             command.env_remove(name);
         }
     }
-    // The folder that this very build locks is not to be waited for.
+    // Use a separate target directory, because the outer build holds the lock on its own.
     command.env("CARGO_TARGET_DIR", out.join("page"));
     let output = command.output().map_err(|error| format!("cargo cannot be started: {error}"))?;
     if output.status.success() {
-        // Modules and tools are not needed any more, and would stay as long as the program's own build.
+        // The intermediate artefacts are no longer needed and would otherwise stay in the target
+        // directory.
         let _ = std::fs::remove_dir_all(out.join("page"));
         return Ok(());
     }

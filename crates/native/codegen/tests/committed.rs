@@ -1,7 +1,7 @@
-//! The committed code is what the committed text makes.
+//! Checks that the committed code matches the output generated from the `.proto` files.
 
 #[test]
-fn committed_code_is_what_the_proto_text_makes() {
+fn committed_code_matches_the_proto_files() {
     let files = codegen::generate().expect("the .proto text compiles");
     assert!(files.len() > 7, "one file per package, and the methods");
     for (name, content) in &files {

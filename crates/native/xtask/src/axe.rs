@@ -1,5 +1,6 @@
-//! axe-core, the accessibility checker that the browser tests put into the page. It is Deque's, under
-//! the MPL 2.0; it is fetched from npm for the tests alone and is no part of the lab.
+//! Fetches axe-core, the accessibility checker that the browser tests inject into the page. It is
+//! by Deque, under the MPL 2.0. It comes from npm, is used only by tests, and is not shipped with
+//! the lab.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -9,17 +10,19 @@ use sha2::{Digest, Sha256};
 
 use crate::process::{exists, output};
 
-/// Names the script for the tests; without it they skip what needs it.
+/// Passes the script's path to the tests. Without it, the tests that need it are reported as
+/// skipped.
 pub const VARIABLE: &str = "ETCD_LAB_AXE";
 
 const VERSION: &str = "4.14.1";
-/// Of `axe.min.js` in that version.
+/// Checksum of `axe.min.js` in that version.
 const SHA256: &str = "29348999450cdf2849a8e70b7912fc2da85a849da39c0d0d5394f51d4a9ed95c";
 
-/// The script in `dir`, fetched if it is not there. None, with one line that says so, without npm.
+/// Returns the path of the script in `dir`, fetching it if necessary. If npm is missing or the
+/// fetch fails, prints a notice and returns `None`.
 ///
 /// # Errors
-/// When what npm gives is not that version.
+/// If the script cannot be read or has the wrong checksum.
 pub fn find_or_fetch(dir: &Path) -> Result<Option<PathBuf>> {
     let script = dir.join(format!("axe-{VERSION}.min.js"));
     if !script.is_file() {

@@ -1,6 +1,6 @@
-//! `cargo xtask bench`: named measurements, each printed with the machine and the mode it ran in.
+//! `cargo xtask bench`: named benchmarks, printed with the machine and the mode they ran in.
 //!
-//! A measurement is a function in [`REGISTRY`] that returns rows; nothing here judges them.
+//! A benchmark is a function in [`REGISTRY`] that returns rows. No thresholds are checked.
 
 mod beside;
 
@@ -15,7 +15,7 @@ use crate::page::{Purpose, SIZES, build};
 use crate::process::{cargo, run};
 use crate::workspace::Workspace;
 
-/// One line of the table: what, how much, in which unit and mode.
+/// One row of the results: the quantity, its value with unit, and the mode.
 pub struct Row {
     pub what: String,
     pub value: String,
@@ -29,7 +29,7 @@ impl Row {
     }
 }
 
-/// What a program measured, line by line: `row`, what, value and mode, with tabs between.
+/// Parses a benchmark program's output lines of the form `row<TAB>name<TAB>value<TAB>mode`.
 fn rows_of(text: &str, before_mode: &str) -> Vec<Row> {
     let row = |line: &str| {
         let mut parts = line.strip_prefix("row\t")?.split('\t').map(str::to_owned);
@@ -42,7 +42,7 @@ fn rows_of(text: &str, before_mode: &str) -> Vec<Row> {
 
 type Measure = fn(&Workspace) -> Result<Vec<Row>>;
 
-/// Every measurement: name, what it measures, how.
+/// Every benchmark's name, description and function.
 const REGISTRY: [(&str, &str, Measure); 8] = [
     ("native", "throughput and simulation in one process", native),
     ("browser", "the built page in headless Chromium", browser),
@@ -100,14 +100,14 @@ fn machine(root: &Path) -> String {
     )
 }
 
-/// What `etcd-lab` itself measures, line by line.
+/// Runs the native benchmarks of `etcd-lab`.
 fn native(workspace: &Workspace) -> Result<Vec<Row>> {
     let mut rows = native_rows(workspace, &["bench"])?;
     rows.extend(native_rows(workspace, &["sim", "--seeds", "1..200", "--for", "30s"])?);
     Ok(rows)
 }
 
-/// What `files-bench` of crate peer measures.
+/// Runs `files-bench` of crate `real-etcd`.
 fn files(workspace: &Workspace) -> Result<Vec<Row>> {
     let mut command = cargo(&workspace.root);
     command.args(["run", "--quiet", "--release", "--package", "real-etcd", "--bin", "files-bench"]);
@@ -135,9 +135,9 @@ fn native_rows(workspace: &Workspace, arguments: &[&str]) -> Result<Vec<Row>> {
     Ok(rows)
 }
 
-/// Lets crate tests drive a browser over the release page.
+/// Runs `browser-bench` on the release page.
 fn browser(workspace: &Workspace) -> Result<Vec<Row>> {
-    // Before minutes of building.
+    // Fail before spending minutes on the build.
     crate::browser::ensure()?;
     browser_rows(workspace, &release_page(workspace)?, &[])
 }
@@ -159,7 +159,7 @@ fn browser_rows(workspace: &Workspace, dist: &Path, arguments: &[&str]) -> Resul
     Ok(rows_of(&text, "release page, headless Chromium, "))
 }
 
-/// What `browser-bench` of crate tests prints.
+/// Runs `browser-bench` of crate `etcd-lab-tests` and returns its output.
 fn browser_bench(workspace: &Workspace, dist: &Path, arguments: &[&str]) -> Result<String> {
     let mut command = cargo(&workspace.root);
     command.args(["run", "--quiet", "--package", "etcd-lab-tests", "--bin", "browser-bench", "--"]);
@@ -187,7 +187,8 @@ fn transfer(workspace: &Workspace) -> Result<Vec<Row>> {
     Ok(text.lines().filter_map(row).collect())
 }
 
-/// A copy of the committed sources, an empty cargo cache and an empty target; the toolchain is there.
+/// Times `serve` in a fresh clone, with an empty cargo cache and target directory but an installed
+/// toolchain.
 fn serve_cold(workspace: &Workspace) -> Result<Vec<Row>> {
     let scratch = workspace.scratch("bench-cold");
     let _ = fs::remove_dir_all(&scratch);
@@ -209,7 +210,7 @@ fn serve_cold(workspace: &Workspace) -> Result<Vec<Row>> {
     Ok(vec![Row::seconds("cargo xtask serve, first time", time, mode)])
 }
 
-/// Starts a `serve`, waits for its address, and ends it again.
+/// Starts a `serve` command, waits until it prints its URL, and kills it.
 fn until_ready(command: &mut Command, start: Instant) -> Result<Duration> {
     use std::io::{BufRead, BufReader};
     let mut child = command.stdout(std::process::Stdio::piped()).spawn()?;
@@ -223,13 +224,13 @@ fn until_ready(command: &mut Command, start: Instant) -> Result<Duration> {
             break;
         }
     }
-    // `cargo run` becomes the program that it has built, so this ends the server itself.
+    // `cargo run` execs the program that it built, so this kills the server itself.
     let _ = child.kill();
     let _ = child.wait();
     ready.context("serve ended before the lab was ready")
 }
 
-/// Adds one line to a source, builds, and takes the line out again.
+/// Times a rebuild after appending a line to a source file, then restores the file.
 fn rebuild(workspace: &Workspace) -> Result<Vec<Row>> {
     let dir = workspace.scratch("serve");
     build(workspace, Purpose::Serve, &dir)?;
@@ -247,7 +248,7 @@ fn rebuild(workspace: &Workspace) -> Result<Vec<Row>> {
         let line = "\n#[doc(hidden)]\npub const XTASK_BENCH: u32 = 1;\n";
         fs::write(&path, format!("{before}{line}"))?;
         let start = Instant::now();
-        // The tool itself is part of what a person waits for.
+        // Rebuilding xtask itself is part of the user's wait.
         let built = run(cargo(&workspace.root).args(["build", "--quiet", "--package", "xtask"]))
             .and_then(|()| build(workspace, Purpose::Serve, &dir));
         let time = start.elapsed();

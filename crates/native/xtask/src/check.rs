@@ -1,8 +1,8 @@
-//! `cargo xtask test`: everything that belongs to a change, cheapest first, ending at the first failure.
+//! `cargo xtask test`: all checks for a change, cheapest first, stopping at the first failure.
 //!
-//! Clippy looks at each crate as it is compiled for the page or the tests (see [`crate::compiler`]). All
-//! tests are compiled by one cargo call, with the page already built, so that every crate is compiled once
-//! for them (see [`crate::suite`]).
+//! Clippy checks each crate while it is compiled for the page or the tests (see
+//! [`crate::compiler`]). The page is built first, and then one cargo call compiles all tests, so
+//! each crate is compiled only once for them (see [`crate::suite`]).
 
 use std::path::Path;
 use std::process::Command;
@@ -16,14 +16,14 @@ use crate::suite::{CROSS_CRATE, Selection};
 use crate::workspace::{Workspace, crates};
 use crate::{axe, browser, deps, suite, tidy};
 
-/// Tells the browser tests where the built page is; without it they are skipped.
+/// The directory of the built page. Without it, the browser tests are reported as skipped.
 pub const DIST_VARIABLE: &str = "ETCD_LAB_DIST";
 
-/// Takes the place of the usual number where the browser tests take one item of so many; 1 takes all.
+/// Overrides the step with which browser tests sample long lists. 1 runs every item.
 pub const ONE_OF_VARIABLE: &str = "ETCD_LAB_PAGE_ONE_OF";
 
-/// Chooses the cases of every property test. They are the same for each run, so that a change fails for
-/// what it does and not for what chance finds; finding is the work of `cargo xtask soak`.
+/// A fixed seed for all property tests, so that a change does not fail on an unrelated random case.
+/// `cargo xtask soak` explores new cases.
 const PROPERTY_SEED: (&str, &str) = ("PROPTEST_RNG_SEED", "3");
 
 /// The server of Debian's package, which the tests compare with.
@@ -34,7 +34,8 @@ const REAL_ETCD_PACKAGES: [&str; 2] = ["etcd-server", "etcd-client"];
 pub const NOT_NATIVE: [&str; 6] =
     ["--exclude", "lab-wasm", "--exclude", "console-wasm", "--exclude", "jq-wasm"];
 
-/// What it makes is committed with its sums, which `tidy` compares; it is tried in `cargo xtask soak`.
+/// The code generator. Its output is committed with checksums, which `tidy` verifies. Its tests run
+/// in `cargo xtask soak`.
 pub const GENERATOR: &str = "codegen";
 
 /// Runs every check of the workspace or, given a name, those of one crate.
@@ -87,7 +88,8 @@ fn package_named(root: &Path, name: &str) -> Result<String> {
     }
 }
 
-/// The tests against a real etcd are skipped, in one line, where there is none.
+/// Installs etcd with apt if possible. Without it, the tests against real etcd are reported as
+/// skipped.
 fn real_etcd() -> Result<()> {
     if exists(REAL_ETCD) && exists("etcdctl") {
         println!("   {REAL_ETCD} is there");

@@ -1,13 +1,14 @@
-//! How a test run compiles: once, and with clippy beside the compiler.
+//! A rustc wrapper that compiles and lints in a single build.
 //!
-//! `cargo clippy` shares nothing with a build: it reads every dependency anew, which takes longer than
-//! looking at the workspace itself. Here cargo starts this program in the compiler's place
-//! ([`environment`]), which has clippy look at what it compiles ([`compile`]). Cargo names what was made so
-//! apart from other builds, so nothing is passed over because it was compiled before.
+//! `cargo clippy` shares no artefacts with a build. It checks every dependency again, which takes
+//! longer than linting the workspace itself. Instead, cargo runs this program as its workspace
+//! wrapper ([`environment`]), and it runs clippy on the crates it compiles ([`compile`]). Cargo
+//! keeps wrapped artefacts separate from other builds, so an earlier build cannot cause a crate to
+//! go unlinted.
 //!
-//! Tests are not optimised, only what they call: a quarter of all compiling would be spent on code that
-//! runs once. Nothing is kept for a quicker second compilation, which would make the first one half as
-//! long again; who works at a crate has that from `cargo test -p CRATE`.
+//! Test code is not optimised, only the libraries it calls; otherwise a quarter of the compile time
+//! would go to code that runs once. Full runs disable incremental compilation, which makes the
+//! first build about 50% slower. `cargo test -p CRATE` is still incremental.
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -17,9 +18,9 @@ use anyhow::{Context, Result};
 
 use crate::workspace::Workspace;
 
-/// Names the folder for what clippy writes and nobody reads.
+/// The directory for clippy's unused output files.
 const VARIABLE: &str = "ETCD_LAB_CLIPPY_DIR";
-/// Cargo sets it for the packages that it was asked for.
+/// Cargo sets this for the packages selected on its command line.
 const ASKED_FOR: &str = "CARGO_PRIMARY_PACKAGE";
 
 /// The variables for a full test run, which compiles every crate once.
@@ -52,29 +53,29 @@ pub fn incremental_environment(workspace: &Workspace) -> Result<Vec<(&'static st
     ])
 }
 
-/// The folder for clippy, if cargo has started this program in the compiler's place.
+/// Returns clippy's output directory if cargo started this program as a rustc wrapper.
 pub fn asked(words: &[OsString]) -> Option<PathBuf> {
     let stem = words.first().and_then(|word| Path::new(word).file_stem());
     std::env::var_os(VARIABLE).filter(|_| stem.is_some_and(|stem| stem == "rustc")).map(Into::into)
 }
 
-/// Compiles a crate and has clippy look at it, once in all.
+/// Compiles a crate, and makes sure that clippy checks it once.
 ///
-/// Clippy's driver is a compiler too, from which only optimised code would suffer: it leaves out what
-/// would change a crate before clippy has seen it. Natively it compiles the crate's tests, which hold all
-/// that the crate holds, so that the crate itself needs no look of its own; a build script has no tests.
+/// `clippy-driver` is also a compiler, but it disables some optimisations, so it only compiles test
+/// targets. Natively those include all of the crate's code, so the library needs no separate check.
+/// Wasm builds and build scripts have no tests and get a separate clippy run.
 ///
 /// # Errors
-/// When one of the two cannot be started.
+/// If rustc or clippy cannot be started.
 pub fn compile(words: &[OsString], folder: &Path) -> Result<ExitStatus> {
     let (rustc, arguments) = words.split_first().context("no compiler is named")?;
     let has = |start: &str| arguments.iter().any(|word| word.to_string_lossy().starts_with(start));
     let mut clippy = Command::new(Path::new(rustc).with_file_name("clippy-driver"));
-    // It takes the compiler's place too, which its first argument tells.
+    // Passing rustc's path as the first argument puts the driver in wrapper mode.
     clippy.arg(rustc);
     let look = |command: &mut Command| command.status().context("cannot start clippy-driver");
     if has("--test") {
-        // Of two levels the last one counts.
+        // The last `opt-level` takes precedence.
         return look(clippy.args(arguments).args(["-D", "warnings", "-C", "opt-level=0"]));
     }
     let mut command = Command::new(rustc);
@@ -87,7 +88,7 @@ pub fn compile(words: &[OsString], folder: &Path) -> Result<ExitStatus> {
     look(clippy.args(for_clippy(arguments, folder)))
 }
 
-/// The compiler's arguments for a look: nothing is made of it but a file that is not read.
+/// Rewrites rustc's arguments for a lint-only run, which writes only an unused metadata file.
 fn for_clippy(arguments: &[OsString], folder: &Path) -> Vec<OsString> {
     let mut found: Vec<OsString> = Vec::new();
     let mut arguments = arguments.iter().peekable();
@@ -104,7 +105,7 @@ fn for_clippy(arguments: &[OsString], folder: &Path) -> Vec<OsString> {
         } else if text.starts_with("--emit=") {
             found.push("--emit=metadata".into());
         } else if let Some(wanted) = text.strip_prefix("--json=") {
-            // Cargo would take what is written for the crate itself.
+            // Cargo would mistake clippy's artefact notifications for those of the real build.
             let wanted: Vec<&str> = wanted.split(',').filter(|what| *what != "artifacts").collect();
             found.push(format!("--json={}", wanted.join(",")).into());
         } else {
@@ -131,7 +132,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_compiler_s_call_is_taken_for_one() {
+    fn wrapper_mode_needs_its_environment_variable() {
         // Cargo sets the variable for this program alone, so it is absent here.
         assert_eq!(asked(&["/usr/bin/rustc".into(), "-vV".into()]), None);
     }

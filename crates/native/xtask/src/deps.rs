@@ -1,6 +1,6 @@
-//! Licences, bans and sources of everything that the workspace is built from.
+//! Checks the licences, bans and sources of all dependencies.
 //!
-//! `deny.toml` says the same for those who have cargo-deny; a test keeps the two equal.
+//! `deny.toml` has the same rules for cargo-deny. A test keeps the two in sync.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -48,7 +48,7 @@ const CRATES_IO: [&str; 2] =
 /// `-sys` crates that are bindings to the browser and hold no C.
 const BROWSER_SYS: [&str; 2] = ["js-sys", "web-sys"];
 
-/// What reads the lessons' texts: the page fetches what they were made into.
+/// Crates that parse lesson sources. The page fetches compiled lessons and must not include them.
 const NATIVE_ONLY: [&str; 2] = ["lesson", "toml"];
 
 /// Checks the whole dependency graph and the graphs of the wasm modules.
@@ -113,7 +113,7 @@ fn package_findings(package: &Value) -> Vec<String> {
     found
 }
 
-/// Names of everything that ends in a wasm module, with the features of that module alone.
+/// Names of all crates linked into a wasm module, resolved with only that module's features.
 fn wasm_graph(root: &Path, package: &str) -> Result<BTreeSet<String>> {
     let mut command = cargo(root);
     command.args(["tree", "--locked", "--package", package, "--target", TARGET]);
@@ -132,7 +132,7 @@ fn wasm_findings(package: &str, graph: &BTreeSet<String>) -> Vec<String> {
     foreign.chain(native).collect()
 }
 
-/// Whether a choice that an SPDX expression offers is made of allowed licences only.
+/// Whether an SPDX expression can be satisfied with allowed licences only.
 fn is_allowed(expression: &str) -> bool {
     // `/` is the old way to write OR.
     let spaced = expression.replace('/', " OR ").replace('(', " ( ").replace(')', " ) ");
@@ -229,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn deny_toml_says_the_same() {
+    fn deny_toml_has_the_same_rules() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(3).unwrap();
         let text = std::fs::read_to_string(root.join("deny.toml")).unwrap();
         let list = |after: &str, key: &str| -> BTreeSet<String> {

@@ -1,8 +1,8 @@
-//! The tools around the lab: building the page, serving it, checking a change, measuring.
+//! Development tooling: builds and serves the page, and runs the checks and benchmarks.
 //!
-//! This is a native shell: it may use files, clocks, threads and other programs, which the pure crates
-//! may not. It needs few crates, since everybody waits for it first; what is heavy is a program of its own
-//! (crate `bundle`) that it has built when it is needed.
+//! This is a native host crate, so unlike the pure crates it may use files, clocks, threads and
+//! other programs. It has few dependencies, because every task waits for it to compile. Heavy work
+//! is in a separate program (crate `bundle`) that is built on demand.
 
 pub mod axe;
 pub mod bench;

@@ -109,7 +109,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn serve_takes_its_options_in_any_order_and_names_what_it_does_not_know() {
+    fn serve_accepts_options_in_any_order_and_reports_invalid_ones() {
         let options = |words: &[&str]| serve_options(words).map_err(|error| error.to_string());
         let usual = Options { port: DEFAULT_PORT, purpose: Purpose::Serve, open: true };
         assert_eq!(options(&[]), Ok(usual));

@@ -1,5 +1,5 @@
-//! What others install: `cargo xtask package` makes the archives, `pack` the piece that
-//! `cargo install` puts into the program.
+//! Packaging. `cargo xtask package` builds the release archives, and `pack` builds the page bundle
+//! that `cargo install` embeds in the binary.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -12,7 +12,7 @@ use crate::page::{Purpose, build, bundler};
 use crate::process::{run, step};
 use crate::workspace::{Workspace, files_below};
 
-/// A release build as an archive for any static host and as an npm package.
+/// Packages a release build as an archive for static hosts and as an npm package.
 ///
 /// # Errors
 /// The first step that fails.
@@ -26,17 +26,17 @@ pub fn package(workspace: &Workspace) -> Result<()> {
     })
 }
 
-/// Where the packages are put.
+/// The output directory of the packages.
 fn folder(workspace: &Workspace) -> PathBuf {
     workspace.target.join("packages")
 }
 
-/// The npm package, once it is made.
+/// The path of the npm package.
 pub fn npm_archive(workspace: &Workspace) -> PathBuf {
     folder(workspace).join(format!("etcd-lab-{}.tgz", env!("CARGO_PKG_VERSION")))
 }
 
-/// The page in one piece, for the program's own build script.
+/// Writes the page as a single file, for the build script of `etcd-lab`.
 ///
 /// # Errors
 /// The first step that fails.

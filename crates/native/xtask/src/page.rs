@@ -1,12 +1,11 @@
-//! The web build: which modules the page has, how each is compiled, and the bundler that makes the page of
-//! them.
+//! The web build: the page's wasm modules, how each is compiled, and running the bundler.
 //!
-//! The page's own module and those of the cluster are compiled by separate cargo calls on purpose: in one call
-//! cargo would unify their features, and the page's `getrandom/js` would reach into `lab.wasm`.
+//! The UI module and the cluster's modules are compiled by separate cargo calls. In a single call
+//! cargo would unify their features, and the UI's `getrandom/js` would leak into `lab.wasm`.
 //!
-//! For visitors the profile `web` optimises for speed what a message or an entry goes through, and for size
-//! the rest: commands, printers, the shell. All modules use 128-bit SIMD, mostly for hashes: every browser
-//! has had it since spring 2023, and they are no larger for it.
+//! The release profile `web` optimises the hot path of messages and log entries for speed, and the
+//! rest (commands, printers, the shell) for size. All modules use 128-bit SIMD, mostly for hashes.
+//! Every major browser has supported it since spring 2023, and it does not increase their size.
 
 use std::env::consts::EXE_SUFFIX;
 use std::fs;
@@ -21,16 +20,16 @@ use crate::process::{cargo, run, step};
 use crate::toolchain::{TARGET, Toolchain, ensure_wasm};
 use crate::workspace::Workspace;
 
-/// What a page is built for.
+/// The purpose of a page build.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Purpose {
-    /// `cargo xtask serve`: quick to build; on loopback nothing is compressed.
+    /// `cargo xtask serve`: quick to build, and uncompressed because it is served on loopback.
     Serve,
-    /// The browser tests: the same code, served as a static host serves it.
+    /// The browser tests: a development build, served as a static host would serve it.
     Test,
-    /// What people fetch from a static host.
+    /// The release build for static hosts.
     Release,
-    /// What `cargo install` puts into the program: nothing from npm, one compressed form.
+    /// The page that `cargo install` embeds: nothing from npm, and only one compressed encoding.
     Install,
 }
 
@@ -50,18 +49,18 @@ impl Purpose {
         Purpose::NAMES.iter().find(|(_, purpose)| *purpose == self).map_or("", |(name, _)| name)
     }
 
-    /// Whether it is for visitors: small and fast, and minutes to build.
+    /// Whether this is an optimised build, which is small and fast but takes minutes.
     pub fn is_for_visitors(self) -> bool {
         matches!(self, Purpose::Release | Purpose::Install)
     }
 
-    /// Cargo's profile for the modules, and the folder that it has.
+    /// The cargo profile of the modules, and its directory name under the target directory.
     fn profile(self) -> (&'static str, &'static str) {
         if self.is_for_visitors() { ("web", "web") } else { ("dev", "debug") }
     }
 }
 
-/// Which shape wasm-bindgen's glue takes.
+/// The form of the wasm-bindgen glue code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Glue {
     /// `import init, { .. } from "./ui.js"`.
@@ -78,8 +77,8 @@ pub struct Module {
     pub package: &'static str,
     /// None for a module that imports nothing.
     pub glue: Option<Glue>,
-    /// A cluster runs without it, so `cargo xtask serve` makes it once the page is up: how long the page's
-    /// request for it waits meanwhile.
+    /// Set if a cluster can start without this module, so that `cargo xtask serve` builds it after
+    /// the page is up. The value is how long the server holds a request for it in the meantime.
     pub patience: Option<Duration>,
 }
 
@@ -93,22 +92,22 @@ pub const MODULES: [Module; 5] = [
         glue: Some(Glue::Factory),
         patience: Some(Duration::from_secs(600)),
     },
-    // The same with Kubernetes' programs, in place of it.
+    // Replaces `console.wasm` in Kubernetes sessions, and adds the Kubernetes programs.
     Module {
         file: "kube.wasm",
         package: "kube-wasm",
         glue: Some(Glue::Factory),
         patience: Some(Duration::from_secs(600)),
     },
-    // The whole cluster would stand still while it is waited for.
+    // Do not hold the request, because waiting for it would block the whole cluster.
     Module { file: "jq.wasm", package: "jq-wasm", glue: None, patience: Some(Duration::ZERO) },
 ];
 
-/// The bundler's file in the scratch folder with the sizes of a release build's parts: what, then bytes
-/// raw, as gzip and as brotli, with tabs between.
+/// The scratch file in which the bundler records the sizes of a release build's parts. Its
+/// tab-separated columns are the name and the raw, gzip and brotli bytes.
 pub const SIZES: &str = "sizes.tsv";
 
-/// What simulations want optimised, and somebody who looks on does not need to be.
+/// Crates that must be optimised for simulations, but not for interactive use.
 const MEMBERS: [&str; 14] = [
     "actor",
     "executor",
@@ -126,11 +125,12 @@ const MEMBERS: [&str; 14] = [
     "wal",
 ];
 
-/// What the programs of Kubernetes spend their time in.
+/// The crates in which the Kubernetes programs spend most of their time.
 const PROGRAMS: [&str; 9] =
     ["certs", "client-go", "controllers", "golang", "kubelet", "machine", "posix", "prost", "host"];
 
-/// What native tests want of the profile `dev`, and a page would only be slower by.
+/// Turns off the parts of the `dev` profile that native tests need but that would only slow the
+/// page.
 const QUICKER: [(&str, &str); 3] = [
     ("CARGO_PROFILE_DEV_DEBUG", "false"),
     ("CARGO_PROFILE_DEV_DEBUG_ASSERTIONS", "false"),
@@ -138,23 +138,23 @@ const QUICKER: [(&str, &str); 3] = [
 ];
 
 impl Module {
-    /// What the page fetches of it.
+    /// The files that the page fetches for this module.
     pub fn files(&self) -> Vec<String> {
         let glue = self.glue.map(|_| self.file.replace(".wasm", ".js"));
         glue.into_iter().chain([self.file.to_owned()]).collect()
     }
 
-    /// Whether visitors get it in two halves.
+    /// Whether optimised builds split this module in two.
     fn is_cut(&self) -> bool {
         self.package == "ui"
     }
 
-    /// Whether the page is served before it is there.
+    /// Whether the page is served before this module is built.
     pub fn comes_later(&self, purpose: Purpose) -> bool {
         purpose == Purpose::Serve && self.patience.is_some()
     }
 
-    /// Where cargo puts it.
+    /// The path of cargo's output.
     pub fn compiled(&self, workspace: &Workspace, purpose: Purpose) -> PathBuf {
         let file = format!("{}.wasm", self.package.replace('-', "_"));
         workspace.target.join(TARGET).join(purpose.profile().1).join(file)
@@ -163,8 +163,8 @@ impl Module {
 
 /// The modules of each cargo call, in order.
 ///
-/// A test's page needs no module before the others, so that cargo may work on two at once. Those of which many
-/// instances run stay apart from the page's own, for the reason above.
+/// A test build needs no module early, so it groups them and cargo compiles them in parallel.
+/// Multi-instance modules stay separate from the UI module to avoid feature unification.
 fn calls(purpose: Purpose) -> Vec<Vec<Module>> {
     let modules = MODULES.into_iter().filter(|module| !module.comes_later(purpose));
     if purpose != Purpose::Test {
@@ -194,12 +194,12 @@ fn compile(
             ["--config".into(), format!("profile.dev.package.{package}.opt-level={level}")]
         };
         match purpose {
-            // The programs of a Kubernetes cluster have much to do before it is ready, and nobody waits for this module
-            // but who wants one.
+            // Starting a Kubernetes cluster is CPU-heavy, and only its users wait for this module
+            // to build.
             Purpose::Serve if modules.iter().any(|module| module.package == "kube-wasm") => {
                 command.args(MEMBERS.iter().chain(&PROGRAMS).flat_map(|name| level(name, 1)));
             }
-            // What a cluster does in a second of real time takes milliseconds even so.
+            // Even unoptimised, a cluster needs only milliseconds of CPU per second of real time.
             Purpose::Serve => {
                 command.args(MEMBERS.iter().flat_map(|name| level(name, 0)));
             }
@@ -214,7 +214,7 @@ fn compile(
         command.args(modules.iter().flat_map(|module| ["--package", module.package]));
         command.args(["--locked", "--profile", profile]);
         if is_cut {
-            // With them the linker leaves in the module who refers to whom.
+            // The splitter needs the relocations to find the references between symbols.
             command.args(["--features", "split", "--lib", "--crate-type", "cdylib"]);
             command.args(["--", "-C", "link-arg=--emit-relocs"]);
         }
@@ -222,10 +222,10 @@ fn compile(
     })
 }
 
-/// Builds the page into `dir`, replacing what was there.
+/// Builds the page into `dir`, replacing its contents.
 ///
 /// # Errors
-/// The first step that fails; what was compiled stays.
+/// The first step that fails. Compiled artefacts are kept.
 pub fn build(workspace: &Workspace, purpose: Purpose, dir: &Path) -> Result<Toolchain> {
     let toolchain = step("wasm target", || ensure_wasm(&workspace.root))?;
     if purpose == Purpose::Test && toolchain != Toolchain::Native {
@@ -239,7 +239,7 @@ pub fn build(workspace: &Workspace, purpose: Purpose, dir: &Path) -> Result<Tool
     Ok(toolchain)
 }
 
-/// Adds a module that came later to a page that is served already.
+/// Builds a deferred module and adds it to a page that is already being served.
 ///
 /// # Errors
 /// When it cannot be compiled.
@@ -255,7 +255,7 @@ pub fn add(
     run(command.arg(module.file).arg(dir).current_dir(&workspace.root))
 }
 
-/// Builds the program that makes a page of the modules; gives its path.
+/// Builds the bundler, which assembles the page from the modules, and returns its path.
 ///
 /// # Errors
 /// When cargo fails.

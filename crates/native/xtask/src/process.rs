@@ -1,4 +1,4 @@
-//! Running other programs, and saying what is being done while they run.
+//! Runs other programs and prints progress.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -7,19 +7,19 @@ use std::time::Instant;
 
 use anyhow::{Context, Result, bail};
 
-/// Titles and seconds of all steps so far.
+/// Titles and durations in seconds of the finished steps.
 static STEPS: Mutex<Vec<(String, f64)>> = Mutex::new(Vec::new());
 
-/// How long each step took, a line each; steps within steps are there too.
+/// One line per step with its duration, including nested steps.
 pub fn step_times() -> String {
     let steps = STEPS.lock().unwrap_or_else(PoisonError::into_inner);
     steps.iter().map(|(title, seconds)| format!("{seconds:>8.1} s  {title}\n")).collect()
 }
 
-/// Runs a step under a heading and prints how long it took, also when it fails.
+/// Runs a step under a heading and prints its duration, even if it fails.
 ///
 /// # Errors
-/// The step's own, with its title.
+/// The step's error, with the title as context.
 pub fn step<T>(title: &str, work: impl FnOnce() -> Result<T>) -> Result<T> {
     println!("\n== {title}");
     let start = Instant::now();
@@ -89,10 +89,11 @@ pub fn may_apt() -> bool {
     exists("apt-get") && is_root()
 }
 
-/// Installs Debian packages by name, without questions.
+/// Installs Debian packages non-interactively.
 ///
 /// # Errors
-/// When this process may not, or apt fails; the text says what to install by hand.
+/// If this process may not use apt, or apt fails. The message names the packages to install by
+/// hand.
 pub fn apt_install(packages: &[&str]) -> Result<()> {
     let by_hand = format!("apt-get install {}", packages.join(" "));
     if !may_apt() {

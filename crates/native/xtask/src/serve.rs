@@ -1,4 +1,4 @@
-//! `cargo xtask serve`: from a fresh machine to the running lab, saying what it does.
+//! `cargo xtask serve`: installs missing tools, builds the page and serves it, printing progress.
 
 use std::time::Instant;
 
@@ -9,7 +9,7 @@ use site::{Folder, Server};
 use crate::page::{MODULES, Purpose, add, build};
 use crate::workspace::Workspace;
 
-/// What `serve` was asked for.
+/// The options of `serve`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Options {
     /// 0 takes any free port.
@@ -23,7 +23,7 @@ pub struct Options {
 /// # Errors
 /// When no port is free or the build fails.
 pub fn serve(workspace: &Workspace, options: Options) -> Result<()> {
-    // The port comes first: nobody should wait for a build to learn that there is none.
+    // Bind the port first, so that a failure is reported before the long build.
     let listener = listen(options.port).map_err(|text| anyhow!(text))?;
     let start = Instant::now();
     println!("Building the lab; the first time takes some minutes, then some seconds.");

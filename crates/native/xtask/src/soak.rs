@@ -1,5 +1,5 @@
-//! `cargo xtask soak`: what belongs to no single change because it takes too long, in parts of less than an
-//! hour.
+//! `cargo xtask soak`: checks that are too slow to run for every change, in parts of under an hour
+//! each.
 
 use std::fs;
 use std::path::Path;
@@ -14,26 +14,26 @@ use crate::process::{cargo, exists, output, run, step, step_times};
 use crate::workspace::{Crate, Workspace, crates};
 use crate::{axe, browser, package};
 
-/// Seeds of the long simulation, and the virtual time of each.
+/// The fixed seeds of the long simulation.
 const SEEDS: &str = "1..1000";
 /// The number of additional seeds that are derived from the commit, so each commit tries new ones.
 const FRESH_SEEDS: u64 = 1_000;
 const SIMULATED: &str = "30s";
-/// Those of rolling upgrades on machines.
+/// Seeds for rolling upgrades on machines.
 const UPGRADES: &str = "1..300";
-/// Those over Kubernetes, of which each takes longer.
+/// Seeds for Kubernetes simulations, which are slower.
 const KUBERNETES: &str = "1..40";
-/// Those over clusters that kubeadm has made, and their scenes.
+/// Seeds for the kubeadm clusters in [`SCENES`].
 const MADE: &str = "1..12";
 const SCENES: [&str; 2] = ["kubeadm", "kubeadm-ha"];
 const PROPERTY_LIBRARY: &str = "proptest";
-/// Cases of each property test, where `cargo xtask test` takes some hundreds. Each run takes others, so that what
-/// one of them passes over is left to the next.
+/// Cases per property test; `cargo xtask test` runs a few hundred. The seed is random, so each run
+/// covers new cases.
 const PROPERTY_CASES: &str = "5000";
 
 type Part = fn(&Workspace) -> Result<()>;
 
-/// Every part: name, what it does, how.
+/// Every part's name, description and function.
 const PARTS: [(&str, &str, Part); 6] = [
     (
         "simulation",
@@ -50,7 +50,7 @@ const PARTS: [(&str, &str, Part); 6] = [
 /// Runs the named parts, or all of them.
 ///
 /// # Errors
-/// The first that fails, or a name that is none.
+/// The first part that fails, or an unknown name.
 pub fn soak(workspace: &Workspace, names: &[&str]) -> Result<()> {
     for name in names {
         if !PARTS.iter().any(|(known, ..)| known == name) {
@@ -95,7 +95,7 @@ fn fresh_seeds(commit: &str) -> Result<String> {
     Ok(format!("{first}..{}", first + FRESH_SEEDS - 1))
 }
 
-/// The generator is compiled here alone, so clippy looks at it here.
+/// Lints and tests the code generator, which `cargo xtask test` does not compile.
 fn generator(workspace: &Workspace) -> Result<()> {
     let mut clippy = cargo(&workspace.root);
     clippy.args(["clippy", "--locked", "--package", GENERATOR, "--all-targets"]);
@@ -104,8 +104,8 @@ fn generator(workspace: &Workspace) -> Result<()> {
     run(tests.args(["test", "--locked", "--package", GENERATOR]))
 }
 
-/// Only crates that have such tests are compiled: of the others an optimised build takes longer than all
-/// cases together.
+/// Compiles only crates with property tests, because an optimised build of the others would take
+/// longer than running all cases.
 fn properties(workspace: &Workspace) -> Result<()> {
     let mut command = cargo(&workspace.root);
     command.args(["test", "--release", "--locked", "--no-fail-fast"]);
@@ -115,14 +115,14 @@ fn properties(workspace: &Workspace) -> Result<()> {
     run(command.env("PROPTEST_CASES", PROPERTY_CASES))
 }
 
-/// The crates that name the library for such tests.
+/// The crates that depend on `proptest`.
 fn with_properties(root: &Path) -> Result<Vec<Crate>> {
     let has_some =
         |krate: &Crate| krate.manifest.lines().any(|line| line.starts_with(PROPERTY_LIBRARY));
     Ok(crates(root)?.into_iter().filter(has_some).collect())
 }
 
-/// All tests in a browser on the page as visitors get it, and the whole of what a test run takes a part of.
+/// Runs all browser tests on the release build, without sampling.
 fn page(workspace: &Workspace) -> Result<()> {
     browser::ensure()?;
     let page = workspace.scratch("visitors");
@@ -136,10 +136,11 @@ fn page(workspace: &Workspace) -> Result<()> {
     run(command.envs(env).envs(environment(workspace)?))
 }
 
-/// Releases that no usual package has: their programs are built here, where `go` is installed.
+/// etcd releases that distributions do not package. They are built from source if `go` is
+/// installed.
 const BUILT_RELEASES: [&str; 2] = ["v3.6.17", "v3.7.4"];
 
-/// What `cargo xtask test` does beside the etcd that the machine has.
+/// Runs the comparisons with real etcd against each of [`BUILT_RELEASES`].
 fn releases(workspace: &Workspace) -> Result<()> {
     if !exists("go") {
         println!("   skipped: no go is installed, so there is no etcd 3.6 and 3.7");
@@ -169,10 +170,10 @@ fn releases(workspace: &Workspace) -> Result<()> {
     Ok(())
 }
 
-/// The checkout's `.cargo/config.toml` has it.
+/// Set by the checkout's `.cargo/config.toml`.
 const CHECKOUT_VARIABLE: &str = "ETCD_LAB_CHECKOUT";
 
-/// Installs as the README says, from the last commit, and lets crate `tests` try what came out.
+/// Installs the last commit as the README describes, and runs the `installed` tests on the result.
 fn install(workspace: &Workspace) -> Result<()> {
     if !exists("npm") {
         bail!("npm is not installed, and one of the two packages is npm's: please install Node.js");
@@ -191,7 +192,7 @@ fn install(workspace: &Workspace) -> Result<()> {
             .arg(&folder)
             .arg("--target-dir")
             .arg(&target);
-        // What cargo has set for this program it would not set in a terminal.
+        // Cargo set this for xtask, but it would not be set in a user's terminal.
         command.env_remove(CHECKOUT_VARIABLE);
         command
     };

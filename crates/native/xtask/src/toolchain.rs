@@ -1,5 +1,5 @@
-//! A compiler for `wasm32-unknown-unknown`: installed if it is there, by rustup if that is to be had,
-//! and by Debian's `rustc-web` where it is not.
+//! Provides a compiler for `wasm32-unknown-unknown`. Uses the installed target if there is one,
+//! otherwise adds it with rustup, and falls back to Debian's `rustc-web`.
 
 use std::path::Path;
 use std::process::Command;
@@ -14,13 +14,13 @@ pub const TARGET: &str = "wasm32-unknown-unknown";
 /// Debian's packages that together can build for [`TARGET`], for machines without rustup.
 const DEBIAN_PACKAGES: [&str; 3] = ["rustc-web", "rust-web-src", "lld-19"];
 
-/// Set to `debian` to use the fallback although the target is installed; for testing it.
+/// Set to `debian` to test the fallback even when the target is installed.
 const FORCE: &str = "ETCD_LAB_WASM_TOOLCHAIN";
 
 /// Which compiler builds the wasm modules.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Toolchain {
-    /// The toolchain at hand has the target's standard library.
+    /// The current toolchain has the target's standard library.
     Native,
     /// Debian's `rustc-web`; cargo builds the standard library from `rust-web-src`.
     DebianWeb,
@@ -32,7 +32,7 @@ impl Toolchain {
         let mut command = cargo(root);
         command.args([subcommand, "--target", TARGET]);
         if self == Toolchain::DebianWeb {
-            // Only nightly compilers know -Zbuild-std; this variable lets a stable one have it.
+            // `-Zbuild-std` is nightly-only; this variable enables it on a stable compiler.
             command.env("RUSTC_BOOTSTRAP", "1").env("RUSTC", "/usr/bin/rustc");
             command.env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_LINKER", "wasm-ld-19");
             command.arg("-Zbuild-std=std,panic_abort");
@@ -41,10 +41,10 @@ impl Toolchain {
     }
 }
 
-/// Makes sure that the wasm target can be built, installing what is missing where that is allowed.
+/// Ensures that the wasm target can be built, installing missing tools where permitted.
 ///
 /// # Errors
-/// When nothing could be installed; the text says what to do by hand.
+/// If they cannot be installed. The message gives the manual steps.
 pub fn ensure_wasm(root: &Path) -> Result<Toolchain> {
     if std::env::var(FORCE).is_ok_and(|value| value == "debian") {
         return debian(root);

@@ -1,32 +1,32 @@
-//! The page's words: which the sources say, and what other languages have for them.
+//! Extracts the page's translatable texts and parses the language files.
 //!
-//! In Rust a text of the page is a literal within `say(...)`, `fill(...)`, `plural(...)` or `texts(...)`; in
-//! `boot.js` one within `say(...)`; in `index.html` what an element with `data-say` holds. A language is a
-//! file under `web/words/`: each English text on a line of its own, the other one below it, with spaces
-//! before it. Crate `bundle` makes tables of them.
+//! A text is a literal inside `say(...)`, `fill(...)`, `plural(...)` or `texts(...)` in Rust, a
+//! literal inside `say(...)` in `boot.js`, or the content of a `data-say` element in `index.html`.
+//! Each language is a file under `web/words/`, with every English text on one line and its
+//! translation indented on the next. Crate `bundle` compiles these files into tables.
 
 use crate::tidy::Source;
 use crate::tidy::mask::{mask_without_tests, skip};
 use std::collections::BTreeMap;
 
-/// Where languages are.
+/// The directory of the language files.
 pub const FOLDER: &str = "web/words/";
 
-/// In whose literals the page's texts are.
+/// The functions whose literal arguments are translatable.
 const CALLS: [&str; 4] = ["say", "fill", "plural", "texts"];
-/// Folders of the page's sources.
+/// The directories of the page's Rust sources.
 pub const PLACES: [&str; 2] = ["web/src/", "crates/page/draw/src/"];
 
-/// Every English text with the first place that says it, as `path:line`.
+/// Maps each English text to its first use, as `path:line`.
 pub type Texts = BTreeMap<String, String>;
 
-/// One text of a language.
+/// One entry of a language file.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Entry {
     /// Line of the English text, from 1.
     pub line: usize,
     pub english: String,
-    /// Empty where it is missing.
+    /// The translation, or empty if it is missing.
     pub other: String,
 }
 
@@ -50,7 +50,7 @@ pub fn texts(sources: &[Source]) -> Texts {
     texts
 }
 
-/// Reads a language; comments begin with `#`.
+/// Parses a language file. Comments begin with `#`.
 pub fn entries(text: &str) -> Vec<Entry> {
     let mut entries: Vec<Entry> = Vec::new();
     for (number, line) in text.lines().enumerate() {
@@ -68,18 +68,19 @@ pub fn entries(text: &str) -> Vec<Entry> {
     entries
 }
 
-/// The code of the language that a file has.
+/// The language code, if this is a language file.
 pub fn language(source: &Source) -> Option<&str> {
     source.path.strip_prefix(FOLDER)?.strip_suffix(".txt")
 }
 
-/// A text to be said has a word or a place for a value; a key or a sign is the same everywhere.
+/// Whether a literal needs translation: it has a word or a placeholder. Single letters and symbols
+/// do not.
 pub fn is_text(text: &str) -> bool {
     let letters: Vec<bool> = text.chars().map(char::is_alphabetic).collect();
     letters.windows(2).any(|two| two[0] && two[1]) || text.contains("{0}")
 }
 
-/// Literals within the calls, each with its place in characters.
+/// The literals inside calls to [`CALLS`], each with its character offset.
 fn said(text: &str) -> Vec<(usize, String)> {
     let chars: Vec<char> = text.chars().collect();
     let code: Vec<char> = mask_without_tests(text).chars().collect();
@@ -96,7 +97,7 @@ fn said(text: &str) -> Vec<(usize, String)> {
     found
 }
 
-/// The literals up to the closing parenthesis, but for patterns.
+/// The literals up to the closing parenthesis, excluding match patterns.
 fn literals(chars: &[char], code: &[char], from: usize) -> Vec<(usize, String)> {
     let (mut found, mut depth, mut at) = (Vec::new(), 1, from);
     while at < code.len() && depth > 0 {
@@ -117,7 +118,7 @@ fn literals(chars: &[char], code: &[char], from: usize) -> Vec<(usize, String)> 
     found
 }
 
-/// What a Rust literal stands for.
+/// Resolves the escapes of a Rust string literal.
 pub(crate) fn unescaped(literal: &[char]) -> String {
     let (mut text, mut rest) = (String::new(), literal.iter().copied().peekable());
     while let Some(c) = rest.next() {
@@ -132,7 +133,7 @@ pub(crate) fn unescaped(literal: &[char]) -> String {
                 let code: String = rest.by_ref().skip(1).take_while(|c| *c != '}').collect();
                 text.extend(u32::from_str_radix(&code, 16).ok().and_then(char::from_u32));
             }
-            // The literal goes on with the next line's first word.
+            // A line continuation skips the following whitespace.
             Some('\n') => while rest.next_if(|c| c.is_whitespace()).is_some() {},
             Some(other) => text.push(other),
             None => {}
@@ -153,7 +154,7 @@ fn said_in_js(text: &str) -> Vec<(usize, String)> {
     starts.filter_map(literal).collect()
 }
 
-/// What elements with `data-say` hold.
+/// The contents of the `data-say` elements.
 fn marked(html: &str) -> Vec<(usize, String)> {
     let text = |(at, _): (usize, &str)| {
         let inner = html[at..].split_once('>')?.1;
@@ -173,7 +174,7 @@ mod tests {
     }
 
     #[test]
-    fn texts_are_found_wherever_they_are_said() {
+    fn texts_are_extracted_from_every_kind_of_call() {
         for (text, expected) in [
             ("say(\"Close\")", vec!["Close"]),
             ("language.fill(\"{0} of {1}\", &[&\"x\"])", vec!["{0} of {1}"]),

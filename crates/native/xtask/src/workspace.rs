@@ -1,4 +1,4 @@
-//! Where things are: the workspace root, cargo's target folder, and `cargo metadata`.
+//! Locates the workspace root, cargo's target directory, and the workspace's crates and files.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -8,7 +8,7 @@ use serde::Deserialize;
 
 use crate::process::{cargo, output};
 
-/// What `cargo metadata` says, as far as it is needed here.
+/// The fields of `cargo metadata` that are needed here.
 #[derive(Deserialize)]
 struct Metadata {
     target_directory: PathBuf,
@@ -18,15 +18,15 @@ struct Metadata {
 #[derive(Clone, Debug)]
 pub struct Workspace {
     pub root: PathBuf,
-    /// Cargo's target folder, which `CARGO_TARGET_DIR` can move out of the root.
+    /// Cargo's target directory, which `CARGO_TARGET_DIR` can move out of the root.
     pub target: PathBuf,
 }
 
 impl Workspace {
-    /// Finds the workspace from this crate's own place in it.
+    /// Finds the workspace from this crate's location.
     ///
     /// # Errors
-    /// When cargo cannot describe the workspace.
+    /// When `cargo metadata` fails.
     pub fn find() -> Result<Workspace> {
         let manifest = match std::env::var_os("CARGO_MANIFEST_DIR") {
             Some(dir) => PathBuf::from(dir),
@@ -47,7 +47,7 @@ impl Workspace {
         Ok(Workspace { root, target: target_directory })
     }
 
-    /// A folder for this tool's own products below the target folder.
+    /// A path for xtask's own output, under the target directory.
     pub fn scratch(&self, name: &str) -> PathBuf {
         self.target.join("xtask").join(name)
     }
@@ -87,10 +87,10 @@ pub fn package_name(manifest: &str) -> Option<&str> {
     manifest.lines().find(|line| line.starts_with("name = "))?.split('"').nth(1)
 }
 
-/// Files below `dir` in a stable order, without hidden ones, `target`, `dist` and `node_modules`.
+/// Files under `dir` in a stable order, without hidden ones, `target`, `dist` and `node_modules`.
 ///
 /// # Errors
-/// When a folder cannot be read.
+/// When a directory cannot be read.
 pub fn files_below(dir: &Path) -> Result<Vec<PathBuf>> {
     let mut found = Vec::new();
     let mut entries: Vec<PathBuf> = std::fs::read_dir(dir)
@@ -112,10 +112,10 @@ pub fn files_below(dir: &Path) -> Result<Vec<PathBuf>> {
     Ok(found)
 }
 
-/// The texts below a folder, by their paths in it.
+/// The contents of the files under a directory, by relative path.
 ///
 /// # Errors
-/// When one of them cannot be read, or is no text.
+/// When a file cannot be read or is not UTF-8.
 pub fn texts_below(dir: &Path) -> Result<BTreeMap<String, String>> {
     let mut texts = BTreeMap::new();
     for path in files_below(dir)? {

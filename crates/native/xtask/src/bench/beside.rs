@@ -1,11 +1,11 @@
-//! `cargo xtask bench beside-etcd`: the same loads on a real etcd, natively and in the browser, on one
-//! machine, and how many times the real one's figures ours are.
+//! `cargo xtask bench beside-etcd`: runs the same loads on real etcd, on the native lab and in the
+//! browser, and reports our throughput relative to real etcd's.
 //!
-//! They take turns, load by load, since a machine's pace drifts; what is told are medians, of the ratios
-//! too. The browser's first seconds of a load do not count: it compiles a module in haste, and well only
-//! what it sees running often, while real etcd is compiled before it starts. The comparison is honest only
-//! with its remark: the real members write to a file system in memory and speak gRPC over loopback sockets;
-//! ours have neither files nor sockets.
+//! Runs are interleaved for each load, because a machine's speed drifts. Both rates and ratios are
+//! medians. The browser's first seconds of each load are discarded, because it optimises only hot
+//! code, whereas real etcd is compiled ahead of time. The results must be quoted with their caveat:
+//! the real members write to an in-memory file system and use gRPC over loopback sockets, while
+//! ours use neither files nor sockets.
 
 use std::collections::BTreeMap;
 use std::process::Stdio;
@@ -19,9 +19,9 @@ use crate::workspace::Workspace;
 
 /// Debian's package with the server.
 const PACKAGE: &str = "etcd-server";
-/// Names another etcd than that of the search path (crate `peer` reads it).
+/// Overrides the etcd on `PATH`. Crate `real-etcd` reads it.
 const ETCD_VARIABLE: &str = "ETCD_LAB_REAL_ETCD";
-/// How often each has its turn with each load.
+/// Number of runs of each load in each mode.
 const TURNS: usize = 3;
 
 pub(super) fn measure(workspace: &Workspace) -> Result<Vec<Row>> {
@@ -49,8 +49,8 @@ pub(super) fn measure(workspace: &Workspace) -> Result<Vec<Row>> {
     Ok(rows)
 }
 
-/// One row for each mode, in the order of a turn; the first is the real etcd's, which the others are
-/// compared with turn by turn.
+/// One row of medians per mode, in run order. The first mode is real etcd, the baseline of each
+/// round's ratios.
 fn medians(what: &str, turns: &[Vec<Row>]) -> Vec<Row> {
     let mut values: BTreeMap<&str, (Vec<f64>, Vec<f64>)> = BTreeMap::new();
     for turn in turns {
@@ -123,7 +123,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_mode_has_its_median_and_that_of_its_ratios() {
+    fn each_mode_reports_its_median_rate_and_median_ratio() {
         let turn = |real: u32, ours: u32| {
             let row = |what: &str, value: u32, mode: &str| Row {
                 what: what.into(),

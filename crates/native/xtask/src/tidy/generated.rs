@@ -1,6 +1,6 @@
-//! Generated code is what was made of its sources: both are in a list of sums that the generator writes
-//! (`cargo run -p codegen`). So a test run need not compile the generator; `cargo xtask soak properties`
-//! does, and makes the code again.
+//! Checks that generated code is up to date, using the checksums of its inputs and outputs that
+//! `cargo run -p codegen` writes. A test run therefore need not compile the generator. `cargo xtask
+//! soak generator` does, and regenerates the code for comparison.
 
 use std::fmt::Write;
 use std::path::Path;
@@ -10,21 +10,21 @@ use sha2::{Digest, Sha256};
 
 use super::Source;
 
-/// As `sha256sum` writes them: a sum, two spaces, a path from the root.
+/// The checksum file, in `sha256sum` format: a checksum, two spaces, and a path from the root.
 pub const SUMS: &str = "crates/etcd/proto/src/gen/SHA256SUMS";
-/// Whatever lies here is in the list.
+/// Every file in these directories has a checksum.
 const SUMMED: [&str; 3] =
     ["crates/native/codegen/src/", "crates/etcd/proto/proto/", "crates/etcd/proto/src/gen/"];
 
-/// The list as it should be for the files below `root`.
+/// The expected contents of the checksum file for the workspace at `root`.
 ///
 /// # Errors
-/// When one cannot be read.
+/// When a file cannot be read.
 pub fn sums(root: &Path) -> Result<String> {
     Ok(lines(&super::read(root)?.0).join("\n") + "\n")
 }
 
-/// A line for each file that takes part, ordered by path.
+/// One line per checksummed file, ordered by path.
 fn lines(sources: &[Source]) -> Vec<String> {
     let summed = |source: &&Source| {
         source.path != SUMS && SUMMED.iter().any(|folder| source.path.starts_with(folder))
@@ -34,7 +34,7 @@ fn lines(sources: &[Source]) -> Vec<String> {
     lines
 }
 
-/// Files that are no longer what the list says, or are not in it.
+/// Reports files that were changed, added or removed since the checksums were written.
 pub fn findings(sources: &[Source]) -> Vec<String> {
     let lines = lines(sources);
     let listed = sources.iter().find(|source| source.path == SUMS);
@@ -63,7 +63,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_changed_source_and_a_changed_result_are_found() {
+    fn changed_inputs_and_outputs_are_reported() {
         let source = |path: &str, text: &str| Source { path: path.into(), text: text.into() };
         let mut sources = vec![
             source("crates/etcd/proto/proto/kv.proto", "message KeyValue {}"),

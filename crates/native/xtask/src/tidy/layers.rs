@@ -116,7 +116,7 @@ fn layering_problem(
     }
 }
 
-/// Line, name and whether it is for tests alone, of every dependency of a manifest.
+/// Each dependency of a manifest: its line, its name, and whether it is a dev-dependency.
 fn dependencies(text: &str) -> Vec<(usize, String, bool)> {
     let mut found = Vec::new();
     let mut section = String::new();

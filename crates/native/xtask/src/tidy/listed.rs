@@ -1,10 +1,10 @@
-//! No test file is left out: cargo finds none by itself where a manifest says `autotests = false`.
+//! Checks that every test file is compiled. With `autotests = false`, cargo does not discover them.
 
 use super::Source;
 
 const SWITCHED_OFF: &str = "autotests = false";
 
-/// Test files that no program of their crate takes in.
+/// Reports test files that no test binary of their crate includes.
 pub fn findings(sources: &[Source]) -> Vec<String> {
     let folder = |source: &Source| {
         let dir = source.path.strip_suffix("Cargo.toml")?;
@@ -38,7 +38,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_test_file_that_nobody_names_is_found() {
+    fn an_unlisted_test_file_is_reported() {
         let source = |path: &str, text: &str| Source { path: path.into(), text: text.into() };
         let manifest =
             "autotests = false\n\n[[test]]\nname = \"suite\"\n\n[[test]]\nname = \"own\"\n";

@@ -1,6 +1,7 @@
-//! Blanks out comments and literals, so that a rule about code never trips over prose.
+//! Blanks out comments and literals, so that rules about code do not match prose.
 
-/// The code of a Rust text: comments, strings and characters become spaces, line breaks stay.
+/// Replaces the comments, strings and character literals of Rust source with spaces, keeping line
+/// breaks.
 pub fn mask(text: &str) -> String {
     let chars: Vec<char> = text.chars().collect();
     let mut out = String::with_capacity(text.len());
@@ -27,7 +28,7 @@ pub fn mask_without_tests(text: &str) -> String {
     }
 }
 
-/// Where the comment or literal that starts at `at` ends; `at` itself when none does.
+/// The end of the comment or literal that starts at `at`, or `at` if none starts there.
 pub(crate) fn skip(chars: &[char], at: usize) -> usize {
     let two = (chars[at], chars.get(at + 1).copied().unwrap_or(' '));
     match two {
@@ -89,7 +90,7 @@ fn skip_raw(chars: &[char], at: usize) -> usize {
     (find(chars, inner, |rest| rest.starts_with(&close)) + close.len()).min(chars.len())
 }
 
-/// A character literal; a lifetime has no closing quote two places on.
+/// Skips a character literal. A lifetime differs in having no closing quote two characters later.
 fn skip_char(chars: &[char], at: usize) -> usize {
     let escaped = chars.get(at + 1) == Some(&'\\');
     if escaped || chars.get(at + 2) == Some(&'\'') { skip_quoted(chars, at, '\'') } else { at }

@@ -1,9 +1,14 @@
-//! The rules of the sources that no compiler checks.
+//! Source rules that the compiler does not check.
 //!
-//! [`text`] holds the rules of every file, [`pure`] those of the crates that must stay deterministic,
-//! [`layers`] the direction of dependencies, [`rooms`] that inside of crates, [`words`] what the page says,
-//! [`listed`] that every test runs, [`generated`] that made code is up to date.
-//! Each rule returns findings as `path:line: what`.
+//! - [`text`]: rules for every file.
+//! - [`pure`]: rules for the crates that must be deterministic.
+//! - [`layers`]: dependencies between crates.
+//! - [`rooms`]: dependencies between the modules of a crate.
+//! - [`words`]: the page's translations.
+//! - [`listed`]: every test file is compiled.
+//! - [`generated`]: generated code is up to date.
+//!
+//! Each rule returns findings as `path:line: message`.
 
 pub mod generated;
 pub mod layers;
@@ -21,7 +26,7 @@ use anyhow::{Context, Result, bail};
 
 use crate::workspace::files_below;
 
-/// Top-level folders and files that belong to the project.
+/// The top-level directories that are checked.
 const ROOTS: [&str; 5] = ["crates", "web", "tests", "lessons", "docs"];
 
 /// One text file, its path relative to the workspace root with `/` between parts.
@@ -31,16 +36,16 @@ pub struct Source {
 }
 
 impl Source {
-    /// The file at `path`, which lies below `root`.
+    /// Reads the file at `path`, which is under `root`.
     ///
     /// # Errors
-    /// When it cannot be read, or is no text.
+    /// When it cannot be read or is not UTF-8.
     pub fn read(root: &Path, path: &Path) -> Result<Source> {
         let text = fs::read_to_string(path)?;
         Ok(Source { path: relative(root, path)?, text })
     }
 
-    /// Whether the file was made by a generator and only has to compile.
+    /// Whether the file is generated, and so exempt from style rules.
     pub fn is_generated(&self) -> bool {
         self.path.contains("/gen/")
     }

@@ -1,14 +1,14 @@
-//! Rules of the pure crates: a run is its seed and its inputs, so nothing else may reach them.
+//! Rules for the pure crates, in which a run must depend only on its seed and inputs.
 //!
-//! No clock, thread, ambient randomness, file, socket, process, terminal or DOM; no map whose order
-//! differs from run to run; no floating point, which differs from machine to machine, but for display.
-//! Tests of a pure crate may read files and clocks.
+//! They may not use clocks, threads, OS randomness, files, sockets, processes, the terminal, the
+//! DOM, or maps with a random iteration order. Floating point can differ between machines and is
+//! allowed only in listed files. Tests of a pure crate may use files and clocks.
 
 use super::Source;
 use super::layers::is_pure;
 use super::mask::mask_without_tests;
 
-/// Words that no pure crate says, and what each would let in.
+/// Identifiers that are banned in pure crates, each with the nondeterminism it would introduce.
 const BANNED: &[(&str, &str)] = &[
     ("Instant", "a clock"),
     ("SystemTime", "a clock"),
@@ -33,10 +33,10 @@ const BANNED: &[(&str, &str)] = &[
     ("tokio", "an executor from outside"),
 ];
 
-/// Modules of std that must not hide in `use std::{fs, ..}` either.
+/// Modules of std that are also banned in grouped imports such as `use std::{fs, ..}`.
 const BANNED_STD: [&str; 6] = ["env", "fs", "net", "os", "process", "thread"];
 
-/// Where numbers with a point may stand, each with its reason.
+/// Paths that may use floating point, each with its reason.
 const FLOATS: &[(&str, &str)] = &[
     ("crates/page/draw/src/", "places on the screen: display only"),
     ("crates/os/bash/src/builtins/echo.rs", "printf's %f and %e: display only"),
@@ -86,7 +86,8 @@ pub fn findings(source: &Source) -> Vec<String> {
     found
 }
 
-/// `use std::{collections::BTreeMap, fs}`, over however many lines.
+/// Finds banned modules in imports such as `use std::{collections::BTreeMap, fs}`, which may span
+/// lines.
 fn grouped_imports(path: &str, code: &str) -> Vec<String> {
     let mut found = Vec::new();
     for (at, _) in code.match_indices("std::{") {
@@ -104,7 +105,7 @@ fn is_word_part(c: char) -> bool {
     c.is_alphanumeric() || c == '_'
 }
 
-/// Whether `word` stands in `line` with no letter before or after it.
+/// Whether `line` contains `word` as a whole word.
 fn has_word(line: &str, word: &str) -> bool {
     line.match_indices(word).any(|(at, _)| {
         !line[..at].ends_with(is_word_part) && !line[at + word.len()..].starts_with(is_word_part)
@@ -131,7 +132,7 @@ mod tests {
     }
 
     #[test]
-    fn each_way_out_is_closed_in_pure_crates_only() {
+    fn banned_apis_are_reported_in_pure_crates_only() {
         for text in [
             "use std::time::Instant;",
             "let t = SystemTime::now();",
@@ -155,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn what_only_looks_alike_passes() {
+    fn lookalikes_of_banned_apis_are_allowed() {
         for text in [
             "// Instant::now() would be a clock",
             "let s = \"std::fs\";",

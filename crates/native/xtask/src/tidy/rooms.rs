@@ -1,17 +1,17 @@
-//! Rooms inside a crate: what the files of a folder may not name, so that its doors stay its only ways out.
+//! Module boundaries within a crate: the paths that the files of a directory may not refer to.
 //!
-//! A name counts however it is written: in a `use` with groups, by `super`, or where it is used. Tests at
-//! the end of a file may name what they like.
+//! A reference counts in any form: in a grouped `use`, through `super`, or inline. The test module
+//! at the end of a file is exempt.
 
 use super::Source;
 use super::mask::mask_without_tests;
 
-/// A folder, or one file.
+/// The restrictions on one directory or file.
 struct Room {
     path: &'static str,
-    /// Paths that its code may not name, nor anything below them.
+    /// Forbidden paths, including everything under them.
     closed: &'static [&'static str],
-    /// What it may name all the same.
+    /// Exceptions to `closed`.
     doors: &'static [&'static str],
 }
 
@@ -90,18 +90,18 @@ fn room_findings(room: &Room, path: &str, text: &str) -> Vec<String> {
     found
 }
 
-/// The module that a file is, from its crate on.
+/// The module path of a file, starting with `crate`.
 fn module(path: &str) -> Vec<String> {
     let inside = path.split_once("/src/").map_or(path, |(_, inside)| inside);
     let inside = inside.trim_end_matches(".rs").trim_end_matches("/mod");
     std::iter::once("crate").chain(inside.split('/')).map(str::to_owned).collect()
 }
 
-/// Every path of more than one part that the code names, and each `use`, with its line.
+/// Every multi-segment path and every import in the code, with its line.
 fn names(module: &[String], code: &str) -> Vec<(usize, String)> {
     let mut found = Vec::new();
     let (mut line, mut at) = (1, 0);
-    // Where each open brace of a `use` began: the path before it.
+    // The path prefix of each open brace in a `use`.
     let mut groups: Vec<Vec<String>> = Vec::new();
     let mut path: Vec<String> = Vec::new();
     let mut in_use = false;
@@ -143,7 +143,7 @@ fn names(module: &[String], code: &str) -> Vec<(usize, String)> {
     found
 }
 
-/// A path as seen from the crate.
+/// Resolves leading `super` segments to a path from `crate`.
 fn resolved(module: &[String], path: Vec<String>) -> String {
     let ups = path.iter().take_while(|part| *part == "super").count();
     if ups == 0 {
@@ -164,7 +164,7 @@ mod tests {
     };
 
     #[test]
-    fn a_closed_place_is_found_however_it_is_named() {
+    fn a_forbidden_path_is_found_in_any_form() {
         for (text, count) in [
             ("use crate::cellar::Coal;", 1),
             ("use crate::{bread, cellar::{Coal, Wine}};", 1),
@@ -186,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn a_planted_breach_is_told_with_its_place() {
+    fn a_violation_is_reported_with_its_location() {
         let text = "//! KV.\n\nuse crate::{\n    Micros,\n    member::Running,\n};\n".to_owned();
         let breach = |path: &str| findings(&Source { path: path.into(), text: text.clone() });
         assert_eq!(

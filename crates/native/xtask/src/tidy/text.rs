@@ -1,4 +1,5 @@
-//! Rules of every file: prose at the top, no trailing space, no shelved tests, no giants.
+//! Rules for every file: a module comment at the top, no trailing whitespace, no ignored tests or
+//! doctests, and size limits.
 
 use super::Source;
 use super::mask::mask;
@@ -10,10 +11,10 @@ const LINES_MAX: usize = 700;
 const LARGE: &[(&str, &str)] =
     &[("tests/data/registry-dump.jsonl", "all values of a real cluster")];
 
-/// Kinds of files in which a space at the end of a line is never meant.
+/// File extensions for which trailing whitespace is never intended.
 const CLEAN_KINDS: [&str; 8] = [".rs", ".toml", ".md", ".js", ".css", ".html", ".proto", ".svg"];
 
-/// Code that says "later": a test that does not run, a function that is not written.
+/// Banned constructs, such as ignored tests and unfinished functions, each with its message.
 const SHELVED: [(&str, &str); 4] = [
     ("#[ignore", "a test that is not run proves nothing"),
     ("should_panic", "assert the error itself"),
@@ -55,7 +56,7 @@ pub fn findings(source: &Source) -> Vec<String> {
     found
 }
 
-/// Lines at which rustdoc would see code.
+/// The lines at which a doctest starts.
 fn doc_tests(text: &str) -> impl Iterator<Item = usize> {
     let mut is_open = false;
     text.lines().enumerate().filter_map(move |(number, line)| {

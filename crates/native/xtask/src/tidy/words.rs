@@ -1,11 +1,11 @@
-//! Every text of the page can be said in every language: none is drawn without being said, and each
-//! language has exactly the texts that the sources say.
+//! Checks that the page is fully translatable: no text bypasses translation, and each language file
+//! has exactly the texts that the sources use.
 
 use super::Source;
 use super::mask::mask_without_tests;
 use crate::words::{Entry, Texts, entries, is_text, language, texts, unescaped};
 
-/// Attributes that people read or hear.
+/// Attributes that are shown to users or read by screen readers.
 const ATTRIBUTES: [&str; 3] = [" title=", " aria-label=", " placeholder="];
 
 /// Findings over all sources.
@@ -21,7 +21,7 @@ pub fn findings(sources: &[Source]) -> Vec<String> {
     found
 }
 
-/// Literals that `html!` draws as they are.
+/// Reports literals that `html!` renders untranslated.
 fn unsaid(source: &Source) -> Vec<String> {
     if !source.path.starts_with("web/src/") || !source.is_rust() {
         return Vec::new();
@@ -47,8 +47,8 @@ fn unsaid(source: &Source) -> Vec<String> {
     found
 }
 
-/// Whether a brace that follows this code holds a child of an element: it stands behind a tag or behind
-/// another child.
+/// Whether a brace after this code holds an element's child, that is, follows a tag or another
+/// child.
 fn is_child(before: &[char]) -> bool {
     let mut before = before.iter().rev().skip_while(|c| c.is_whitespace());
     match before.next() {
@@ -98,7 +98,7 @@ fn language_findings(source: &Source, texts: &Texts) -> Vec<String> {
     found
 }
 
-/// A language that nobody can choose.
+/// Reports a language that is missing from the loader or the language selector.
 fn not_offered(code: &str, source: &Source, sources: &[Source]) -> Vec<String> {
     let lacks = |(path, words): &(&str, String)| {
         sources.iter().any(|source| source.path == *path && !source.text.contains(words))
@@ -120,7 +120,7 @@ mod tests {
     }
 
     #[test]
-    fn a_text_that_nobody_says_is_found() {
+    fn an_untranslated_literal_is_reported() {
         for (text, expected) in [
             ("html! { <b>{ \"Close\" }</b> }", 1),
             ("html! { <b>{ say(\"a\") }{ \"Close\" }</b> }", 1),
@@ -136,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn each_fault_of_a_language_is_told_with_its_place() {
+    fn each_error_in_a_language_file_is_reported_with_its_location() {
         let code = source("web/src/a.rs", "//! x\nsay(\"Close\"); fill(\"{0} keys\", &[&1]);");
         for (words, expected) in [
             ("Close\n  Schließen\n{0} keys\n  {0} Keys\n", vec![]),

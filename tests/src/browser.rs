@@ -20,9 +20,9 @@ use crate::webdriver::Session;
 pub use crate::webdriver::{Key, TypingData};
 
 /// How long a command, a script or a wait may take, in wall time.
-pub const PATIENCE: Duration = Duration::from_secs(60);
+pub const TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Longer than [`PATIENCE`], so that a hanging promise fails with our error, which names it.
+/// Longer than [`TIMEOUT`], so that a hanging promise fails with our error, which names it.
 const SCRIPT_TIMEOUT: Duration = Duration::from_secs(120);
 
 static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
@@ -136,7 +136,7 @@ impl Lab {
         let web = Session::start(&driver.url(), &capabilities(motion, bounds));
         let lab = Lab { web: web.expect("a browser session"), driver, page, profile, _turn: turn };
         let timeouts =
-            json!({"script": SCRIPT_TIMEOUT.as_millis(), "pageLoad": PATIENCE.as_millis()});
+            json!({"script": SCRIPT_TIMEOUT.as_millis(), "pageLoad": TIMEOUT.as_millis()});
         or_fail(lab.web.post("/timeouts", timeouts), "set timeouts");
         lab
     }
@@ -203,7 +203,7 @@ impl Lab {
         hash.as_str().unwrap_or_else(|| panic!("not a hash: {hash}")).to_owned()
     }
 
-    /// Polls the state until `predicate` holds and returns that state; panics after [`PATIENCE`].
+    /// Polls the state until `predicate` holds and returns that state; panics after [`TIMEOUT`].
     pub fn wait_for(&self, what: &str, predicate: impl Fn(&Value) -> bool) -> Value {
         let (start, mut looks) = (Instant::now(), Looks::default());
         loop {
@@ -211,17 +211,17 @@ impl Lab {
             if predicate(&state) {
                 return state;
             }
-            assert!(start.elapsed() < PATIENCE, "waited in vain for {what}; now {state:#}");
+            assert!(start.elapsed() < TIMEOUT, "timed out waiting for {what}; now {state:#}");
             std::thread::sleep(looks.next());
         }
     }
 
-    /// Polls until `condition` holds; panics after [`PATIENCE`].
+    /// Polls until `condition` holds; panics after [`TIMEOUT`].
     pub fn until(&self, what: &str, condition: impl Fn() -> bool) {
         let (start, mut looks) = (Instant::now(), Looks::default());
         while !condition() {
             let log = || self.log().join("\n");
-            assert!(start.elapsed() < PATIENCE, "waited in vain for {what}; the log:\n{}", log());
+            assert!(start.elapsed() < TIMEOUT, "timed out waiting for {what}; the log:\n{}", log());
             std::thread::sleep(looks.next());
         }
     }
@@ -247,7 +247,7 @@ impl Lab {
              const end = (answer) => {{ clearTimeout(late); done(answer); }};
              (async () => {expression})().then(
                (value) => end({{value: value ?? null}}), (error) => end({{error: String(error)}}));",
-            PATIENCE.as_millis()
+            TIMEOUT.as_millis()
         );
         let answer = or_fail(
             self.web.post("/execute/async", json!({"script": script, "args": args})),

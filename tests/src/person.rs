@@ -54,7 +54,7 @@ pub fn answer(lab: &Lab, blocks_before: usize, line: &str) -> (i64, String) {
 }
 
 /// Clicks the console input, unless it already has the focus.
-pub fn turn_to_the_console(lab: &Lab) {
+pub fn focus_console(lab: &Lab) {
     const INPUT: &str = "[data-testid=console-input]";
     if !has_focus(lab, INPUT) {
         lab.click(INPUT);
@@ -64,7 +64,7 @@ pub fn turn_to_the_console(lab: &Lab) {
 /// Types a line and Enter into the console, waits for it to finish, and returns the exit status and
 /// output.
 pub fn enter(lab: &Lab, line: &str) -> (i64, String) {
-    turn_to_the_console(lab);
+    focus_console(lab);
     let before = blocks(lab).len();
     lab.type_keys(TypingData::from(line) + Key::Enter);
     answer(lab, before, line)

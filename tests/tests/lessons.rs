@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use etcd_lab_tests::browser::{Key, Lab, TypingData};
 use etcd_lab_tests::part::one_of;
-use etcd_lab_tests::person::{blocks, choose_file, enter, enter_ok, tab_to, turn_to_the_console};
+use etcd_lab_tests::person::{blocks, choose_file, enter, enter_ok, focus_console, tab_to};
 use frame::{CTRL_C, CTRL_D, Lesson, LessonStep};
 use serde_json::{Value, json};
 
@@ -49,7 +49,7 @@ fn passed(lab: &Lab) -> bool {
 /// that read input.
 fn type_lines(lab: &Lab, lines: &[String]) {
     for (at, line) in lines.iter().enumerate() {
-        turn_to_the_console(lab);
+        focus_console(lab);
         let (before, has_more) = (blocks(lab).len(), || lab.text("label.prompt").trim() == ">");
         // The last line of a here-document extends the existing block.
         let goes_on = has_more();

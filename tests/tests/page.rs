@@ -6,7 +6,7 @@ use std::io::{Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::path::Path;
 
-use etcd_lab_tests::browser::{Key, Lab, PATIENCE, dist};
+use etcd_lab_tests::browser::{Key, Lab, TIMEOUT, dist};
 use etcd_lab_tests::lacking::Lacking;
 use etcd_lab_tests::person::{enter_ok, leader};
 use serde_json::json;
@@ -152,7 +152,7 @@ fn a_line_entered_before_the_console_loads_is_shown_as_waiting() {
     let Some(dist) = dist() else { return };
     let module = module(&dist, "console");
     let pages = Folder::new(dist);
-    pages.later(&module, PATIENCE);
+    pages.later(&module, TIMEOUT);
     let listener = TcpListener::bind(("127.0.0.1", 0)).expect("a free port");
     let server = Server::start(listener, pages.clone()).expect("a server");
     let lab = Lab::at(&server.url());
@@ -176,7 +176,7 @@ fn a_scene_shows_a_setup_notice_until_its_commands_finish() {
     let Some(dist) = dist() else { return };
     let module = module(&dist, "kube");
     let pages = Folder::new(dist);
-    pages.later(&module, PATIENCE);
+    pages.later(&module, TIMEOUT);
     let listener = TcpListener::bind(("127.0.0.1", 0)).expect("a free port");
     let server = Server::start(listener, pages.clone()).expect("a server");
     let lab = Lab::at(&server.url());

@@ -116,7 +116,7 @@ impl Server for Real {
 
     fn watched(&mut self) -> WatchResponse {
         let (_, receiver) = self.watch.as_mut().expect("a watch was opened");
-        let next = async { tokio::time::timeout(PATIENCE, receiver.next()).await };
+        let next = async { tokio::time::timeout(TIMEOUT, receiver.next()).await };
         let message = self.runtime.block_on(next);
         let message = message.unwrap_or_else(|_| panic!("the real watch is silent"));
         let message = message.expect("no error").expect("no end");
@@ -131,7 +131,7 @@ impl Server for Real {
 }
 
 /// Timeout for a watch response.
-const PATIENCE: std::time::Duration = std::time::Duration::from_secs(10);
+const TIMEOUT: std::time::Duration = std::time::Duration::from_secs(10);
 
 /// The message that creates a watch.
 fn creating(create: &WatchCreateRequest) -> Vec<u8> {

@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use bytes::Bytes;
-use contents::{churn, contents, deeds, size};
+use contents::{churn, contents, populate, size};
 use etcdctl::Files as _;
 use etcdctl::memory::Memory;
 use member::MemberConfig;
@@ -166,7 +166,7 @@ fn real_etcd_starts_from_our_data_directory() {
         let mut ours = Solo::start(flags, Files::new());
         // Our WAL stores the hashed password, a field that etcd 3.4 does not read.
         let with_users = good_end || bench.profile >= Profile::V3_5;
-        let root = deeds(&mut ours, with_users);
+        let root = populate(&mut ours, with_users);
         let want = contents(&mut ours, &root);
         let files = if good_end { ours.stop() } else { ours.kill() };
         let dir = bench.dir.join(format!("of-ours-{number}"));
@@ -184,7 +184,7 @@ fn our_member_starts_from_a_real_data_directory() {
     {
         let dir = bench.dir.join(format!("of-real-{number}"));
         let mut real = bench.real(&dir, &["--snapshot-count", snapshot_count]);
-        let root = deeds(&mut real, true);
+        let root = populate(&mut real, true);
         let want = contents(&mut real, &root);
         if good_end {
             real.member.stop().expect("it ends")
@@ -208,7 +208,7 @@ fn real_etcdctl_and_etcd_restore_our_snapshot() {
         return;
     }
     let mut ours = Solo::start(config(bench.profile), Files::new());
-    let root = deeds(&mut ours, true);
+    let root = populate(&mut ours, true);
     let want = contents(&mut ours, &root);
     let metadata = contents::login(&mut ours, &root);
     let file = ours.snapshot(&metadata);
@@ -250,7 +250,7 @@ fn our_etcdctl_and_member_restore_a_real_snapshot() {
         return;
     }
     let mut real = bench.real(&bench.dir.join("real"), &[]);
-    let root = deeds(&mut real, true);
+    let root = populate(&mut real, true);
     let want = contents(&mut real, &root);
     let path = bench.dir.join("real.db");
     let saved = path.to_str().expect("text");

@@ -103,7 +103,7 @@ fn a_simulated_run_is_deterministic() {
 }
 
 /// Counts, for each checker and the liveness check, the seeds in which it reported a failure.
-fn who_fired(reports: &[SimReport]) -> BTreeMap<String, u32> {
+fn failures_by_checker(reports: &[SimReport]) -> BTreeMap<String, u32> {
     let mut fired = BTreeMap::new();
     for report in reports {
         let mut names: Vec<&str> = report.failures.iter().map(|text| checker_of(text)).collect();
@@ -148,7 +148,7 @@ fn injected_faults_are_caught() {
         let runs = seeds(1..=12, 20 * SECOND_US).into_iter();
         let runs = runs.map(|options| SimOptions { planted: Some(planted), ..options });
         let reports = simulate_all(runs.collect());
-        let fired = who_fired(&reports);
+        let fired = failures_by_checker(&reports);
         let failed = reports.iter().filter(|report| !report.failures.is_empty()).count();
         println!("{planted:?}: {failed} of 12 seeds failed: {fired:?}");
         for name in expected {
@@ -176,7 +176,7 @@ fn injected_member_bugs_are_found() {
     for (bug, seed, expected) in PLANTED_BUGS {
         let planted = Some(Planted::Member(bug));
         let report = simulate(SimOptions { planted, ..SimOptions::new(seed, 30 * SECOND_US) });
-        let fired = who_fired(std::slice::from_ref(&report));
+        let fired = failures_by_checker(std::slice::from_ref(&report));
         println!("{}: seed {seed}: {fired:?}", bug.name());
         assert!(!report.failures.is_empty(), "{} is not found by seed {seed}", bug.name());
         assert!(expected.is_empty() || fired.contains_key(expected), "{bug:?}: {fired:?}");

@@ -187,7 +187,7 @@ impl Play {
             return if out.contains(text) { Ok(()) } else { Err(format!("{line}: {out}")) };
         }
         if step.get("http_get").is_some() {
-            // Skip HTTP steps. The tests of crate `member` cover `/health`.
+            test_support::skip("HTTP steps are not run; crate `member` tests /health");
             return Ok(());
         }
         if let Some(file) = step["corrupt_file"].as_str() {

@@ -20,7 +20,7 @@ const CHECKOUT_VARIABLE: &str = "ETCD_LAB_CHECKOUT";
 
 /// Prefixes of the variables that cargo sets for this build script. They must not leak into the
 /// nested build.
-const ABOUT_THE_PROGRAM: [&str; 7] = [
+const BUILD_SCRIPT_ENV_PREFIXES: [&str; 7] = [
     "CARGO_CFG_",
     "CARGO_FEATURE_",
     "CARGO_MANIFEST_",
@@ -29,7 +29,8 @@ const ABOUT_THE_PROGRAM: [&str; 7] = [
     "CARGO_ENCODED_RUSTFLAGS",
     "CARGO_PROFILE_",
 ];
-const NAMES_ABOUT_IT: [&str; 6] = ["HOST", "TARGET", "PROFILE", "OPT_LEVEL", "RUSTC", "RUSTDOC"];
+const BUILD_SCRIPT_ENV_NAMES: [&str; 6] =
+    ["HOST", "TARGET", "PROFILE", "OPT_LEVEL", "RUSTC", "RUSTDOC"];
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
@@ -39,7 +40,7 @@ fn main() {
     let (out, manifest) = (folder("OUT_DIR"), folder("CARGO_MANIFEST_DIR"));
     let root = manifest.ancestors().nth(3).expect("crates/native/cli lies in the checkout");
     let is_cargos_own = is_cargos_own(&manifest);
-    if let Err(why) = is_new_or_ours(root, &out.join("checkout"), is_cargos_own) {
+    if let Err(why) = check_target_dir(root, &out.join("checkout"), is_cargos_own) {
         println!("cargo::error={why}");
         std::process::exit(1);
     }
@@ -61,7 +62,7 @@ fn main() {
 
 /// Refuses to install from a target directory in which another checkout was built. Cargo would
 /// reuse that build's crates and install a stale binary (rust-lang/cargo#13259).
-fn is_new_or_ours(root: &Path, note: &Path, is_cargos_own: bool) -> Result<(), String> {
+fn check_target_dir(root: &Path, note: &Path, is_cargos_own: bool) -> Result<(), String> {
     let builder = root.display().to_string();
     if is_cargos_own {
         // A missing file always counts as changed, so this check also runs for the next checkout.
@@ -104,8 +105,8 @@ fn build(root: &Path, out: &Path, page: &Path) -> Result<(), String> {
     command.arg(page);
     for (name, _) in std::env::vars_os() {
         let text = name.to_string_lossy();
-        let about_it = ABOUT_THE_PROGRAM.iter().any(|part| text.starts_with(part));
-        if about_it || NAMES_ABOUT_IT.contains(&&*text) {
+        let about_it = BUILD_SCRIPT_ENV_PREFIXES.iter().any(|part| text.starts_with(part));
+        if about_it || BUILD_SCRIPT_ENV_NAMES.contains(&&*text) {
             command.env_remove(name);
         }
     }

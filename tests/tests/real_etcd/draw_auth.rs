@@ -165,7 +165,7 @@ fn users_and_roles(draw: &mut Draw, auth_is_on: bool) -> Step {
 }
 
 /// Assigns a user to a KV request, and removes the parts that etcd 3.4.23 does not authorise.
-pub(crate) fn in_somebodys_name(draw: &mut Draw, step: &mut Step) {
+pub(crate) fn assign_user(draw: &mut Draw, step: &mut Step) {
     let name = match draw.below(10) {
         0 => None,
         1 => Some("nobody".to_owned()),

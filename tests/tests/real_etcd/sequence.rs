@@ -115,7 +115,7 @@ impl Sequence {
         let mut steps = draw_kv::steps(&mut self.draw, &self.known);
         if self.auth_is_on {
             for step in &mut steps {
-                draw_auth::in_somebodys_name(&mut self.draw, step);
+                draw_auth::assign_user(&mut self.draw, step);
             }
         }
         if self.with_auth && !self.auth_is_on && self.draw.once_in(40) {

@@ -25,7 +25,7 @@ fn ask<R: Message + Default>(
 
 /// Writes keys with history, a compaction and leases. `with_users` also adds users and roles and
 /// enables auth.
-pub(crate) fn deeds(server: &mut impl Server, with_users: bool) -> Root {
+pub(crate) fn populate(server: &mut impl Server, with_users: bool) -> Root {
     let nobody = &Metadata::default();
     for (id, ttl) in [(7, 6000), (0x7fff_ffff_ffff_0001, 90_000)] {
         let _: LeaseGrantResponse =

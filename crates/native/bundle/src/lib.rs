@@ -54,7 +54,7 @@ fn sources(workspace: &Workspace, purpose: Purpose) -> Result<Files> {
         Purpose::Release => WasmOpt::ensure(workspace),
         _ => None,
     };
-    let modules = MODULES.iter().filter(|module| !module.comes_later(purpose));
+    let modules = MODULES.iter().filter(|module| !module.is_deferred(purpose));
     // Each module takes seconds and they are independent, so process them in parallel.
     let made: Vec<Result<Files>> = std::thread::scope(|scope| {
         let started: Vec<_> = modules
@@ -230,7 +230,7 @@ fn write(
     purpose: Purpose,
     dir: &Path,
 ) -> Result<Sizes> {
-    let later = MODULES.iter().filter(|module| module.comes_later(purpose));
+    let later = MODULES.iter().filter(|module| module.is_deferred(purpose));
     let later: Vec<String> = later.flat_map(Module::files).collect();
     let hashed = hash_names(sources, &later)?;
     if !hashed.unused.is_empty() {

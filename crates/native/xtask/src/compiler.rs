@@ -21,7 +21,7 @@ use crate::workspace::Workspace;
 /// The directory for clippy's unused output files.
 const VARIABLE: &str = "ETCD_LAB_CLIPPY_DIR";
 /// Cargo sets this for the packages selected on its command line.
-const ASKED_FOR: &str = "CARGO_PRIMARY_PACKAGE";
+const PRIMARY_PACKAGE_VARIABLE: &str = "CARGO_PRIMARY_PACKAGE";
 
 /// The variables for a full test run, which compiles every crate once.
 ///
@@ -82,7 +82,7 @@ pub fn compile(words: &[OsString], folder: &Path) -> Result<ExitStatus> {
     command.args(arguments).args(["-D", "warnings"]);
     let status = command.status().context("cannot start rustc")?;
     let has_tests = !has("--target") && !has("build_script_");
-    if has_tests || !status.success() || std::env::var_os(ASKED_FOR).is_none() {
+    if has_tests || !status.success() || std::env::var_os(PRIMARY_PACKAGE_VARIABLE).is_none() {
         return Ok(status);
     }
     look(clippy.args(for_clippy(arguments, folder)))

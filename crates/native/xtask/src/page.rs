@@ -131,7 +131,7 @@ const PROGRAMS: [&str; 9] =
 
 /// Turns off the parts of the `dev` profile that native tests need but that would only slow the
 /// page.
-const QUICKER: [(&str, &str); 3] = [
+const PAGE_PROFILE_OVERRIDES: [(&str, &str); 3] = [
     ("CARGO_PROFILE_DEV_DEBUG", "false"),
     ("CARGO_PROFILE_DEV_DEBUG_ASSERTIONS", "false"),
     ("CARGO_PROFILE_DEV_OVERFLOW_CHECKS", "false"),
@@ -145,12 +145,12 @@ impl Module {
     }
 
     /// Whether optimised builds split this module in two.
-    fn is_cut(&self) -> bool {
+    fn is_split(&self) -> bool {
         self.package == "ui"
     }
 
     /// Whether the page is served before this module is built.
-    pub fn comes_later(&self, purpose: Purpose) -> bool {
+    pub fn is_deferred(&self, purpose: Purpose) -> bool {
         purpose == Purpose::Serve && self.patience.is_some()
     }
 
@@ -166,7 +166,7 @@ impl Module {
 /// A test build needs no module early, so it groups them and cargo compiles them in parallel.
 /// Multi-instance modules stay separate from the UI module to avoid feature unification.
 fn calls(purpose: Purpose) -> Vec<Vec<Module>> {
-    let modules = MODULES.into_iter().filter(|module| !module.comes_later(purpose));
+    let modules = MODULES.into_iter().filter(|module| !module.is_deferred(purpose));
     if purpose != Purpose::Test {
         return modules.map(|module| vec![module]).collect();
     }
@@ -184,11 +184,11 @@ fn compile(
     let (profile, _) = purpose.profile();
     let files: Vec<&str> = modules.iter().map(|module| module.file).collect();
     step(&format!("{} (profile {profile})", files.join(", ")), || {
-        let is_cut = purpose.is_for_visitors() && modules.iter().any(|module| module.is_cut());
-        let verb = if is_cut { "rustc" } else { "build" };
+        let is_split = purpose.is_for_visitors() && modules.iter().any(|module| module.is_split());
+        let verb = if is_split { "rustc" } else { "build" };
         let mut command = toolchain.cargo(&workspace.root, verb);
         if !purpose.is_for_visitors() {
-            command.envs(QUICKER);
+            command.envs(PAGE_PROFILE_OVERRIDES);
         }
         let level = |package: &str, level: u8| {
             ["--config".into(), format!("profile.dev.package.{package}.opt-level={level}")]
@@ -213,7 +213,7 @@ fn compile(
         }
         command.args(modules.iter().flat_map(|module| ["--package", module.package]));
         command.args(["--locked", "--profile", profile]);
-        if is_cut {
+        if is_split {
             // The splitter needs the relocations to find the references between symbols.
             command.args(["--features", "split", "--lib", "--crate-type", "cdylib"]);
             command.args(["--", "-C", "link-arg=--emit-relocs"]);

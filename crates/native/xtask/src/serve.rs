@@ -31,7 +31,7 @@ pub fn serve(workspace: &Workspace, options: Options) -> Result<()> {
         workspace.scratch(if options.purpose == Purpose::Serve { "serve" } else { "release" });
     let toolchain = build(workspace, options.purpose, &dir)?;
     let pages = Folder::new(dir.clone());
-    let later = || MODULES.iter().filter(|module| module.comes_later(options.purpose));
+    let later = || MODULES.iter().filter(|module| module.is_deferred(options.purpose));
     for module in later() {
         let patience = module.patience.unwrap_or_default();
         module.files().iter().for_each(|file| pages.later(file, patience));
@@ -41,7 +41,7 @@ pub fn serve(workspace: &Workspace, options: Options) -> Result<()> {
     println!("\nReady after {:.1} s.", start.elapsed().as_secs_f64());
     println!("The lab runs at {url}   (Ctrl-C ends it)");
     if later().next().is_some() {
-        println!("Its console is still being compiled; what is typed there waits for it.\n");
+        println!("The console is still compiling; commands wait until it is ready.\n");
     }
     if options.open {
         open_browser(&url);

@@ -24,7 +24,7 @@ const UPGRADES: &str = "1..300";
 /// Seeds for Kubernetes simulations, which are slower.
 const KUBERNETES: &str = "1..40";
 /// Seeds for the kubeadm clusters in [`SCENES`].
-const MADE: &str = "1..12";
+const KUBEADM_SEEDS: &str = "1..12";
 const SCENES: [&str; 2] = ["kubeadm", "kubeadm-ha"];
 const PROPERTY_LIBRARY: &str = "proptest";
 /// Cases per property test; `cargo xtask test` runs a few hundred. The seed is random, so each run
@@ -34,17 +34,18 @@ const PROPERTY_CASES: &str = "5000";
 type Part = fn(&Workspace) -> Result<()>;
 
 /// Every part's name, description and function.
-const PARTS: [(&str, &str, Part); 6] = [
+const PARTS: [(&str, &str, Part); 7] = [
     (
         "simulation",
         "fixed and fresh seeds under all checkers, also on machines and with Kubernetes",
         simulation,
     ),
-    ("generator", "what makes the code of the protocols", generator),
+    ("lessons", "every step of every lesson, including all Kubernetes lessons", lessons),
+    ("generator", "the generator of the protobuf code", generator),
     ("properties", "many cases of each property test", properties),
-    ("page", "the page of visitors in a real browser, with all lessons and recordings", page),
-    ("releases", "requests and files beside real etcd of newer releases", releases),
-    ("install", "the installed program and the npm package, in a real browser", install),
+    ("page", "all browser tests on the release build, with every lesson and recording", page),
+    ("releases", "requests and files compared with real etcd 3.6 and 3.7", releases),
+    ("install", "the installed program and the npm package, in a browser", install),
 ];
 
 /// Runs the named parts, or all of them.
@@ -84,7 +85,7 @@ fn simulation(workspace: &Workspace) -> Result<()> {
     simulate(&["--seeds", &fresh, "--machines", "1"])?;
     simulate(&["--seeds", UPGRADES, "--machines", "1", "--upgrades", "1"])?;
     simulate(&["--seeds", KUBERNETES, "--kubernetes", "1"])?;
-    SCENES.iter().try_for_each(|scene| simulate(&["--seeds", MADE, "--scene", scene]))
+    SCENES.iter().try_for_each(|scene| simulate(&["--seeds", KUBEADM_SEEDS, "--scene", scene]))
 }
 
 /// A range of seeds that is a function of the commit hash and does not overlap [`SEEDS`].
@@ -93,6 +94,21 @@ fn fresh_seeds(commit: &str) -> Result<String> {
     let first =
         (prefix.with_context(|| format!("not a commit hash: {commit}"))? + 1) * FRESH_SEEDS + 1;
     Ok(format!("{first}..{}", first + FRESH_SEEDS - 1))
+}
+
+/// `cargo xtask test` proves only a share of the Kubernetes lessons.
+fn lessons(workspace: &Workspace) -> Result<()> {
+    let mut command = cargo(&workspace.root);
+    run(command.args([
+        "run",
+        "--release",
+        "--locked",
+        "--package",
+        "etcd-lab",
+        "--",
+        "lessons",
+        "check",
+    ]))
 }
 
 /// Lints and tests the code generator, which `cargo xtask test` does not compile.

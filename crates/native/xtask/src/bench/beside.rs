@@ -32,7 +32,7 @@ pub(super) fn measure(workspace: &Workspace) -> Result<Vec<Row>> {
     let table = browser_bench(workspace, &dist, &["loads"])?;
     for line in table.lines().filter_map(|line| line.strip_prefix("load\t")) {
         let [kind, in_flight, what] = line.split('\t').collect::<Vec<_>>()[..] else {
-            bail!("browser-bench tells its loads in another way now: {line}");
+            bail!("unexpected output of browser-bench: {line}");
         };
         let load = [kind, in_flight];
         let mut turns = Vec::new();

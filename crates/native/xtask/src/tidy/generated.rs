@@ -43,7 +43,7 @@ pub fn findings(sources: &[Source]) -> Vec<String> {
     let gone = listed.iter().filter(|listed| !lines.iter().any(|line| line == *listed));
     let paths = stale.map(String::as_str).chain(gone.copied()).filter_map(|line| line.get(66..));
     let mut found: Vec<String> = paths
-        .map(|path| format!("{path}:1: not what {SUMS} says: run `cargo run -p codegen`"))
+        .map(|path| format!("{path}:1: does not match {SUMS}: run `cargo run -p codegen`"))
         .collect();
     found.sort();
     found.dedup();

@@ -3,7 +3,7 @@
 //! - [`text`]: rules for every file.
 //! - [`pure`]: rules for the crates that must be deterministic.
 //! - [`layers`]: dependencies between crates.
-//! - [`rooms`]: dependencies between the modules of a crate.
+//! - [`modules`]: dependencies between the modules of a crate.
 //! - [`words`]: the page's translations.
 //! - [`listed`]: every test file is compiled.
 //! - [`generated`]: generated code is up to date.
@@ -14,8 +14,8 @@ pub mod generated;
 pub mod layers;
 pub mod listed;
 pub mod mask;
+pub mod modules;
 pub mod pure;
-pub mod rooms;
 pub mod text;
 pub mod words;
 
@@ -65,7 +65,7 @@ pub fn check(root: &Path) -> Result<()> {
     for source in &sources {
         findings.extend(text::findings(source));
         findings.extend(pure::findings(source));
-        findings.extend(rooms::findings(source));
+        findings.extend(modules::findings(source));
     }
     findings.extend(layers::findings(&sources));
     findings.extend(listed::findings(&sources));

@@ -15,7 +15,7 @@ const LARGE: &[(&str, &str)] =
 const CLEAN_KINDS: [&str; 8] = [".rs", ".toml", ".md", ".js", ".css", ".html", ".proto", ".svg"];
 
 /// Banned constructs, such as ignored tests and unfinished functions, each with its message.
-const SHELVED: [(&str, &str); 4] = [
+const BANNED_CONSTRUCTS: [(&str, &str); 4] = [
     ("#[ignore", "a test that is not run proves nothing"),
     ("should_panic", "assert the error itself"),
     ("todo!", "finish it or leave it out"),
@@ -36,17 +36,19 @@ pub fn findings(source: &Source) -> Vec<String> {
     let code = source.is_rust() || path.ends_with(".js") || path.ends_with(".css");
     let lines = source.text.lines().count();
     if code && lines > LINES_MAX && !source.is_generated() {
-        found.push(format!("{path}:1: {lines} lines; at most {LINES_MAX}, one story a file"));
+        found.push(format!(
+            "{path}:1: {lines} lines; the limit is {LINES_MAX}, so split the file by job"
+        ));
     }
     if source.is_rust() && !source.is_generated() {
         if !source.text.starts_with("//!") {
-            found.push(format!("{path}:1: the first line says what the module is: `//! ...`"));
+            found.push(format!("{path}:1: start the file with a `//!` comment"));
         }
         found.extend(doc_tests(&source.text).map(|line| {
-            format!("{path}:{line}: nobody runs code in documentation: write ```text, or a test")
+            format!("{path}:{line}: doctests are not run: use ```text, or write a test")
         }));
         for (number, line) in mask(&source.text).lines().enumerate() {
-            for (word, why) in SHELVED {
+            for (word, why) in BANNED_CONSTRUCTS {
                 if line.contains(word) {
                     found.push(format!("{path}:{}: {word}: {why}", number + 1));
                 }

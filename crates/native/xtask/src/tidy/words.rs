@@ -83,7 +83,7 @@ fn language_findings(source: &Source, texts: &Texts) -> Vec<String> {
             places
         };
         let what = if !texts.contains_key(english) {
-            "nobody says this any more"
+            "unused translation"
         } else if other.is_empty() {
             "the line below must have its words, with spaces before them"
         } else if places(english) != places(other) {
@@ -143,7 +143,7 @@ mod tests {
             ("{0} keys\n  {0} Keys\n", vec!["web/src/a.rs:2: "]),
             (
                 "Close\n  Zu\n{0} keys\n  {0} Keys\nOpen\n  Auf\n",
-                vec!["web/words/de.txt:5: nobody"],
+                vec!["web/words/de.txt:5: unused"],
             ),
             ("Close\n{0} keys\n  {0} Keys\n", vec!["web/words/de.txt:1: the line below"]),
             ("Close\n  Zu\n{0} keys\n  Keys\n", vec!["web/words/de.txt:3: the places"]),

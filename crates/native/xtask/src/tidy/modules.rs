@@ -7,18 +7,18 @@ use super::Source;
 use super::mask::mask_without_tests;
 
 /// The restrictions on one directory or file.
-struct Room {
+struct Rule {
     path: &'static str,
     /// Forbidden paths, including everything under them.
-    closed: &'static [&'static str],
-    /// Exceptions to `closed`.
-    doors: &'static [&'static str],
+    forbidden: &'static [&'static str],
+    /// Exceptions to `forbidden`.
+    exceptions: &'static [&'static str],
 }
 
-const ROOMS: &[Room] = &[
-    Room {
+const RULES: &[Rule] = &[
+    Rule {
         path: "crates/etcd/member/src/consensus/",
-        closed: &[
+        forbidden: &[
             "crate::body",
             "crate::member",
             "crate::peers",
@@ -31,11 +31,11 @@ const ROOMS: &[Room] = &[
             "proto::Status",
             "v2store",
         ],
-        doors: &[],
+        exceptions: &[],
     },
-    Room {
+    Rule {
         path: "crates/etcd/member/src/state/",
-        closed: &[
+        forbidden: &[
             "crate::CallId",
             "crate::Input",
             "crate::Output",
@@ -49,11 +49,11 @@ const ROOMS: &[Room] = &[
             "crate::services",
             "raft",
         ],
-        doors: &[],
+        exceptions: &[],
     },
-    Room {
+    Rule {
         path: "crates/etcd/member/src/services/",
-        closed: &[
+        forbidden: &[
             "crate::Output",
             "crate::consensus",
             "crate::io",
@@ -63,7 +63,7 @@ const ROOMS: &[Room] = &[
             "raft",
             "wal",
         ],
-        doors: &["crate::consensus::Standing", "crate::outbox::Answers"],
+        exceptions: &["crate::consensus::Standing", "crate::outbox::Answers"],
     },
 ];
 
@@ -72,19 +72,19 @@ pub fn findings(source: &Source) -> Vec<String> {
     if !source.is_rust() {
         return Vec::new();
     }
-    let rooms = ROOMS.iter().filter(|room| source.path.starts_with(room.path));
-    rooms.flat_map(|room| room_findings(room, &source.path, &source.text)).collect()
+    let rules = RULES.iter().filter(|rule| source.path.starts_with(rule.path));
+    rules.flat_map(|rule| rule_findings(rule, &source.path, &source.text)).collect()
 }
 
-fn room_findings(room: &Room, path: &str, text: &str) -> Vec<String> {
+fn rule_findings(rule: &Rule, path: &str, text: &str) -> Vec<String> {
     let is_below = |name: &str, place: &&&str| {
         name.strip_prefix(**place).is_some_and(|rest| rest.is_empty() || rest.starts_with("::"))
     };
     let mut found = Vec::new();
     for (line, name) in names(&module(path), &mask_without_tests(text)) {
-        let is_door = room.doors.iter().any(|door| is_below(&name, &door));
-        if !is_door && room.closed.iter().any(|place| is_below(&name, &place)) {
-            found.push(format!("{path}:{line}: {} may not name {name}", room.path));
+        let is_exception = rule.exceptions.iter().any(|exception| is_below(&name, &exception));
+        if !is_exception && rule.forbidden.iter().any(|place| is_below(&name, &place)) {
+            found.push(format!("{path}:{line}: {} may not name {name}", rule.path));
         }
     }
     found
@@ -157,10 +157,10 @@ fn resolved(module: &[String], path: Vec<String>) -> String {
 mod tests {
     use super::*;
 
-    const ROOM: Room = Room {
+    const RULE: Rule = Rule {
         path: "crates/house/src/kitchen/",
-        closed: &["crate::cellar", "fire"],
-        doors: &["crate::cellar::Wine"],
+        forbidden: &["crate::cellar", "fire"],
+        exceptions: &["crate::cellar::Wine"],
     };
 
     #[test]
@@ -180,7 +180,7 @@ mod tests {
             ("let fire = 1;", 0),
             ("fn f() {}\n\n#[cfg(test)]\nmod tests {\n    use crate::cellar::Coal;\n}\n", 0),
         ] {
-            let found = room_findings(&ROOM, "crates/house/src/kitchen/stove.rs", text);
+            let found = rule_findings(&RULE, "crates/house/src/kitchen/stove.rs", text);
             assert_eq!(found.len(), count, "{text}: {found:?}");
         }
     }

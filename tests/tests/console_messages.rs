@@ -38,8 +38,8 @@ fn hear(lab: &Lab, message: &FromLab) {
 fn newest(lab: &Lab) -> ToLab {
     let sent: Vec<Vec<u8>> = serde_json::from_value(lab.eval("return sent")).expect("bytes");
     let messages = sent.iter().rev().map(|bytes| frame::decode(bytes).expect("a message"));
-    let mut populate = messages.filter(|message| !matches!(message, ToLab::WantFrame { .. }));
-    populate.next().expect("the page sent something")
+    let mut inputs = messages.filter(|message| !matches!(message, ToLab::WantFrame { .. }));
+    inputs.next().expect("the page sent something")
 }
 
 /// Types a line and Enter, and returns the call id.

@@ -1,5 +1,5 @@
-// Starts everything at once: the conductor's worker, lab.wasm for it, and the page's own ui.wasm.
-// A small script of its own, so that neither of the two modules waits for the other.
+// Starts the conductor's worker, lab.wasm and ui.wasm in parallel.
+// It is a separate script so that neither module waits for the other.
 
 const boot = (globalThis.etcdlabBoot = {
   conductor: null,
@@ -8,21 +8,21 @@ const boot = (globalThis.etcdlabBoot = {
   fetchCheats,
   fetchLessons,
   fetchWords,
-  // The page's words as that function gives them, before the page is drawn.
+  // The result of fetchWords, set before the first render.
   words: '',
-  // The first failure, for the page to show if it comes up later.
+  // The first failure, kept until the page can show it.
   failure: null,
   // Set by the page once it can show failures itself.
   onfailure: null,
 });
 
-// The page's words in other languages. Nobody chooses `en-XA`: it is a test's.
+// Translation files. `en-XA` is a pseudo-locale for tests.
 const LANGUAGES = new Map([
   ['de', './words/de.tsv'],
   ['en-XA', './words/en-XA.tsv'],
 ]);
 
-// Lines of an English text, a tab, and the other one; nothing for English, which the page has itself.
+// Each line is an English text, a tab and its translation. Empty for English, which is built in.
 async function fetchWords(language) {
   const file = LANGUAGES.get(language);
   let words = '';
@@ -36,18 +36,18 @@ async function fetchWords(language) {
   return words;
 }
 
-// What the address asks for, else what was chosen before.
+// The language from the URL, or else the saved choice.
 function chosenLanguage() {
   const asked = new URLSearchParams(location.search).get('language');
   try {
     return asked ?? localStorage.getItem('etcd-lab.language');
   } catch {
-    // A browser that keeps nothing speaks English.
+    // Storage is blocked: fall back to English.
     return null;
   }
 }
 
-// Before ui.wasm there is only what index.html says.
+// Translates the static texts of index.html.
 async function speakFirst() {
   try {
     await fetchWords(chosenLanguage());
@@ -59,7 +59,7 @@ async function speakFirst() {
   }
 }
 
-// A text in the page's language, with a value in its place.
+// Translates a text and fills in its placeholder.
 function say(text, value) {
   const line = boot.words.split('\n').find((line) => line.startsWith(`${text}\t`));
   return (line ? line.slice(text.length + 1) : text).replace('{0}', () => value);
@@ -71,7 +71,7 @@ function fail(text) {
   else showPlainly(text);
 }
 
-// Without the page there is only what index.html carries.
+// Shows a failure in index.html while ui.wasm is not running.
 function showPlainly(text) {
   const place = document.getElementById('failure');
   if (!place) return;
@@ -87,15 +87,15 @@ async function compileLab() {
     try {
       return await WebAssembly.compileStreaming(response.clone());
     } catch (error) {
-      // A server that does not know the type of .wasm is no reason to stop; a bad module is, and
-      // the second attempt says so.
+      // Streaming fails if the server sends the wrong MIME type for .wasm. If the module itself is
+      // invalid, the second attempt reports it.
       console.warn('lab.wasm is compiled without streaming:', error);
     }
   }
   return WebAssembly.compile(await response.arrayBuffer());
 }
 
-// A conductor in a worker of its own. It gets the compiled module as soon as there is one.
+// Starts a conductor worker and sends it lab.wasm once that is compiled.
 function spawnConductor(name) {
   let asModule = false;
   const options = {
@@ -117,21 +117,21 @@ function spawnConductor(name) {
   return worker;
 }
 
-// The cheat sheet as text, when somebody opens it.
+// Fetches the cheat sheet when it is first opened.
 async function fetchCheats() {
   const response = await fetch('./cheats.tsv');
   if (!response.ok) throw new Error(`HTTP status ${response.status}`);
   return response.text();
 }
 
-// The index of the lessons, or one of the files that it names, as bytes.
+// Fetches the lesson index, or a file listed in it, as bytes.
 async function fetchLessons(file) {
   const response = await fetch(file ? `./${file}` : './lessons/index.bin');
   if (!response.ok) throw new Error(`HTTP status ${response.status}`);
   return new Uint8Array(await response.arrayBuffer());
 }
 
-// The looks of what no first screen shows. Rules for small screens change them, so those stay the last.
+// Adds the styles that the first screen does not need, before small.css, which overrides them.
 function styleTheRest() {
   const link = document.createElement('link');
   link.rel = 'stylesheet';

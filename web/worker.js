@@ -1,8 +1,8 @@
-// The one worker script. It makes instances of lab.wasm and carries bytes; it decides nothing.
+// The script of every worker. It only instantiates wasm modules and passes bytes between them.
 //
 // The first message is {kind: 'module', module, role?, ...}: a compiled WebAssembly.Module. A
-// worker without a role is a conductor. onmessage is set before anything else happens, so that no
-// message is lost, and what comes before the module waits.
+// worker without a role is a conductor. onmessage is set first, so that no message is lost;
+// messages that arrive before the module are queued.
 import { create } from './lab.js';
 
 const waiting = [];
@@ -19,7 +19,7 @@ self.onmessage = (event) => {
   }
 };
 
-// A fresh instance of lab.wasm with a memory of its own.
+// A new instance of lab.wasm with separate memory.
 function instance(module) {
   const lab = create();
   lab.initSync({ module });
@@ -27,8 +27,8 @@ function instance(module) {
   return lab;
 }
 
-// Bytes on their way between two instances, behind their length. The same buffer goes back and forth: a
-// fresh one for each message costs a browser more than the message does.
+// A length-prefixed message between two instances. One buffer is transferred back and forth,
+// since allocating one per message costs more than sending the message.
 class Carrier {
   constructor(buffer) {
     this.buffer = buffer;
@@ -45,7 +45,7 @@ class Carrier {
     return new Uint8Array(this.buffer, LENGTH_BYTES, new DataView(this.buffer).getUint32(0));
   }
 
-  // Between two uses: a large snapshot's room is not kept.
+  // Drops a buffer that has grown large, as for a snapshot.
   rest() {
     if (this.buffer.byteLength > KEPT_BYTES_MAX) this.buffer = null;
   }
@@ -54,8 +54,8 @@ class Carrier {
 const LENGTH_BYTES = 4;
 const KEPT_BYTES_MAX = 1024 * 1024;
 
-// One batch in an instance of its own; the answer is loaded. If it trapped: {error, trap, and the bytes of
-// the turns before}.
+// Runs one batch and loads the response into `carrier`. On a trap, returns {error, trap, bytes},
+// with the bytes of the completed turns.
 function runSeat(lab, bytes, carrier) {
   try {
     lab.seat_run(bytes, carrier);
@@ -67,7 +67,7 @@ function runSeat(lab, bytes, carrier) {
       trap = lab.seat_panic() || trap;
       done = lab.seat_done();
     } catch (_) {
-      // The instance is too broken to say more.
+      // The instance is too broken to report details.
     }
     return { bytes: done, trap, error };
   }
@@ -76,20 +76,20 @@ function runSeat(lab, bytes, carrier) {
 async function compileModule(address) {
   const response = await fetch(address);
   if (!response.ok) throw new Error(`${address}: HTTP status ${response.status}`);
-  // Streaming is refused where a server does not know the type of .wasm; that is no reason to stop.
+  // Streaming needs the right MIME type, which not every server sends.
   const type = (response.headers.get('Content-Type') ?? '').split(';')[0].trim().toLowerCase();
   if (type === 'application/wasm') return WebAssembly.compileStreaming(response);
   return WebAssembly.compile(await response.arrayBuffer());
 }
 
-// A module, before this returns. What is thrown is a text.
+// Fetches a module synchronously. Throws a string.
 function fetchModule(address) {
   try {
     const request = new XMLHttpRequest();
     request.open('GET', address, false);
     request.responseType = 'arraybuffer';
     request.send();
-    // What a server says of a file that it does not have yet.
+    // The server returns 503 for a file that is not ready yet.
     if (request.status === 503) throw new Error('it is not ready yet, please try again in a minute');
     if (request.status !== 200) throw new Error(`HTTP status ${request.status}`);
     return new WebAssembly.Module(request.response);
@@ -119,7 +119,7 @@ function member({ module }) {
 function conductor({ module }) {
   const lab = instance(module);
   const channel = new MessageChannel();
-  // One alarm at a time: every look at the clock sets it anew, and old ones must not pile up.
+  // Keep a single timer: it is reset often, and stale ones must not pile up.
   let alarm = null;
   let posted = false;
   channel.port1.onmessage = () => {
@@ -128,7 +128,7 @@ function conductor({ module }) {
   };
   let failed = false;
 
-  // A trap in the conductor itself: the page is told once and offers a new session.
+  // Reports a conductor trap once; the page then offers a new session.
   function guarded(action) {
     if (failed) return;
     try {
@@ -139,7 +139,7 @@ function conductor({ module }) {
       try {
         text = lab.seat_panic() || text;
       } catch (_) {
-        // Nothing more to learn.
+        // No panic message.
       }
       self.postMessage({ kind: 'fatal', text });
       throw error;
@@ -165,7 +165,7 @@ function conductor({ module }) {
         trapped(data.trap, data.bytes);
       }
     };
-    // A trap is reported before it is thrown; this is for those that come without a word.
+    // Traps are posted before they are thrown; this catches unreported errors.
     worker.onerror = (event) => {
       event.preventDefault();
       setTimeout(() => trapped(event.message || 'the worker ended', new Uint8Array(0)), 0);
@@ -198,8 +198,8 @@ function conductor({ module }) {
     return { run, end: () => {} };
   }
 
-  // The jq language, a module that only those fetch who use it. The console cannot wait for a promise
-  // within a turn, so it is fetched while everything else in this worker stands still.
+  // jq.wasm is fetched on first use. The console cannot await a promise within a turn, so the
+  // fetch is synchronous and blocks this worker.
   function jqModule() {
     let module = null;
     let jq = null;
@@ -212,11 +212,11 @@ function conductor({ module }) {
           new Uint8Array(jq.memory.buffer, input, request.length).set(request);
           const length = jq.jq_run();
           const answer = new Uint8Array(jq.memory.buffer, jq.jq_output(), length).slice();
-          // A memory never shrinks.
+          // Wasm memory never shrinks.
           if (jq.memory.buffer.byteLength > JQ_KEPT_BYTES_MAX) jq = null;
           return answer;
         } catch (_) {
-          // A trap: a stack or a memory that is full. The next use has an instance of its own.
+          // A trap: out of stack or memory. The next call gets a new instance.
           jq = null;
           throw 'error: the program needs more memory than it can have';
         }
@@ -224,8 +224,8 @@ function conductor({ module }) {
     };
   }
 
-  // The console's own module, which no leader waits for. Each machine has an instance; those with Kubernetes have
-  // one of the larger module.
+  // The console is a separate module, so that it does not delay the first election. Each machine has
+  // an instance; Kubernetes machines use the larger kube.wasm.
   const compiled = {};
   const consoleCode = () => [import('./console.js'), (compiled.console ??= compileModule('./console.wasm'))];
   const kubeCode = () => [import('./kube.js'), (compiled.kube ??= compileModule('./kube.wasm'))];

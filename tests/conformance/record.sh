@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Records what a real etcd of one member answers, in the form of the files beside this one:
+# Records the output of a real single-member etcd as a transcript like those in this directory:
 #
 #   record.sh "TITLE" [DIR OF etcd AND etcdctl] < LINES > 3.4/THEME/NAME.trycmd
 #
-# Every line is a command. All run in one shell, in one empty folder, with nothing to read. What no two
-# runs have in common (ids, times, sizes) becomes `[..]`.
+# Every line is a command. All run in one shell, in one empty directory, with empty stdin. Values that
+# vary between runs (ids, times, sizes) become `[..]`.
 set -u
 title=${1:?a title is wanted}
 tools=${2:-/usr/bin}
@@ -18,7 +18,7 @@ etcd --name m1 --data-dir "$work/m1" --logger zap --log-level error \
   > "$work/log" 2>&1 &
 etcd=$!
 trap 'kill $etcd; wait $etcd 2> /dev/null; rm -rf "$work"' EXIT
-# Until it has told the version of its cluster, which is an entry of the log too.
+# Wait until etcd has set the cluster version, which also adds a log entry.
 sleep 7
 kill -0 $etcd 2> /dev/null || { cat "$work/log" >&2; exit 1; }
 mkdir "$work/cwd"

@@ -12,7 +12,7 @@ Serves a whole etcd cluster in a browser tab, from this machine and to nobody el
 `;
 const VERSION = '0.0.0';
 const DEFAULT_PORT = 8080;
-// How many ports after the wanted one are tried.
+// How many further ports are tried if one is taken.
 const PORTS_TRIED = 50;
 const SITE = new URL('./site/', import.meta.url);
 const TYPES = new Map([
@@ -29,12 +29,12 @@ function fail(text) {
   process.exit(2);
 }
 
-// What was typed. `npx --no etcd-lab --port N` gives npm the options, which hands them on as variables.
+// The arguments. With `npx --no etcd-lab --port N`, npm passes the options as environment variables.
 function typedWords() {
   const words = process.argv.slice(2);
   const { npm_command: command, npm_config_port: port, npm_config_open: open } = process.env;
   if (command !== 'exec') return words;
-  // A number behind a space is a word of its own.
+  // In `--port N`, N stays in argv.
   if (port !== undefined) words.unshift('--port', ...(port === 'true' ? [] : [port]));
   if (open === '') words.push('--no-open');
   return words;
@@ -66,7 +66,7 @@ function readOptions(words) {
   return options;
 }
 
-// The page states its own policy, which the server repeats.
+// Reads the page's CSP, to repeat it as a header.
 function policyOf(html) {
   const found = /http-equiv="Content-Security-Policy" content="([^"]+)"/.exec(html);
   if (!found) fail('the page of this package is damaged: it states no policy');
@@ -88,7 +88,7 @@ async function answer(request, response, policy) {
   if (request.method !== 'GET' && request.method !== 'HEAD') return refuse(405, 'Method Not Allowed');
   const path = request.url.split(/[?#]/)[0];
   const name = path === '/' ? 'index.html' : path.slice(1);
-  // Every file of the page has such a name, and none of them leads out of its folder.
+  // Matches every file of the site and rules out path traversal.
   if (!/^([A-Za-z0-9_-][A-Za-z0-9._-]*\/)*[A-Za-z0-9_-][A-Za-z0-9._-]*$/.test(name)) return refuse(400, 'Bad Request');
   try {
     const body = await readFile(new URL(name, SITE));
@@ -107,7 +107,7 @@ function open(url) {
   const missing = () => console.log(`No browser could be opened (${program} failed): please open the address.`);
   const child = spawn(program, [url], { stdio: 'ignore' });
   child.on('error', missing);
-  // Windows' explorer ends with 1 when all is well.
+  // Windows' explorer exits with 1 on success.
   child.on('exit', (status) => status && process.platform !== 'win32' && missing());
 }
 

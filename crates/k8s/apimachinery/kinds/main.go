@@ -2,8 +2,8 @@
 //
 //	go run . > ../src/kinds.txt
 //
-// It walks the Go types by reflection, so the table holds what the API server's own tags say. The form of a
-// line is described in src/kinds.rs.
+// It walks the Go types by reflection, so the table follows the API server's struct tags. The line format
+// is described in src/kinds.rs.
 package main
 
 import (
@@ -26,8 +26,8 @@ import (
 	apiregistrationv1 "k8s.io/kube-aggregator/pkg/apis/apiregistration/v1"
 )
 
-// What Kubernetes 1.37 serves unless it is told otherwise, and the stored form of definitions. A third
-// word is the version that etcd keeps while a cluster may still go back to 1.36; its fields are the same.
+// The group versions that Kubernetes 1.37 serves by default, and the storage version of CRDs. A third word
+// is the version stored in etcd while the cluster can still roll back to 1.36; its fields are the same.
 var groupVersions = []string{
 	"v1",
 	"admissionregistration.k8s.io/v1",
@@ -62,10 +62,10 @@ var storedAs = map[string]string{
 	"storagemigration.k8s.io/v1 StorageVersionMigration": "storagemigration.k8s.io/v1beta1",
 }
 
-// Kinds that no request and no key of etcd ever holds alone.
+// Kinds that never appear as the top-level object of a request or an etcd value.
 var leftOut = map[string]bool{"ConversionReview": true, "PodStatusResult": true, "SerializedReference": true}
 
-// Types whose JSON is not what their fields say, by the letter that stands for them.
+// Types with custom JSON marshalling, and their letter in the table.
 var special = map[reflect.Type]string{
 	reflect.TypeFor[metav1.Time]():               "T",
 	reflect.TypeFor[metav1.MicroTime]():          "M",
@@ -79,7 +79,7 @@ var special = map[reflect.Type]string{
 }
 
 type table struct {
-	// By package and name; false while its name is free for a type of another package.
+	// The name assigned to each type; taken is the reverse map, used to detect name collisions.
 	names map[reflect.Type]string
 	taken map[string]reflect.Type
 	queue []reflect.Type
@@ -130,8 +130,8 @@ func main() {
 	}
 }
 
-// The name of a struct, which is also noted for being described. Two groups may both have an Event: the
-// second gets its package behind a slash.
+// Returns the name of a struct and queues it to be described. Two groups may both have an Event: the
+// second gets a slash and its package as a suffix.
 func (t *table) name(of reflect.Type) string {
 	if name, found := t.names[of]; found {
 		return name
@@ -186,7 +186,7 @@ func (t *table) typeOf(of reflect.Type) string {
 	if letter, found := special[of]; found {
 		return letter
 	}
-	// Lists that are messages of their own.
+	// Slice types that protobuf encodes as a wrapper message.
 	if _, found := reflect.PointerTo(of).MethodByName("Marshal"); found && of.Kind() == reflect.Slice {
 		return "W" + t.typeOf(of.Elem())
 	}
@@ -194,7 +194,7 @@ func (t *table) typeOf(of reflect.Type) string {
 	if of.PkgPath() != "" && of.Kind() != reflect.Struct {
 		named = ":" + of.Name()
 	}
-	// JSONSchemaPropsOrArray and its like: in JSON one of their fields stands for the whole.
+	// JSONSchemaPropsOrArray and similar unions: their JSON is that of one of their fields.
 	if strings.HasPrefix(of.Name(), "JSONSchemaPropsOr") {
 		for i := range of.NumField() {
 			if field := of.Field(i); field.Type.Kind() == reflect.Pointer {

@@ -1,4 +1,4 @@
-# Calls to the gRPC gateway. Ids, terms and sizes are not compared, nor what the transport adds.
+# Calls to the gRPC gateway. Ids, terms, sizes and transport details are not compared.
 C="curl -s -i http://127.0.0.1:${PORT:-2379}"
 f() {
   sed 's/}Grpc-Trailer.*/}/; s/"revision":"[0-9]*"/R/; s/"raft_term":"[0-9]*"/T/

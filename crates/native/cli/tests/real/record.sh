@@ -1,6 +1,6 @@
 #!/bin/bash
-# Records what real etcd answers to the scripts beside this file: record.sh 3.6 BIN_DIR [NAME...]
-# Each script has a cluster of one member on loopback for itself, and an empty folder.
+# Records the output of real etcd for the scripts in this directory: record.sh 3.6 BIN_DIR [NAME...]
+# Each script gets a fresh single-member cluster on loopback and an empty working directory.
 release=$1 bin=$2 here=$(cd "$(dirname "$0")" && pwd) port=${PORT:-41379}
 shift 2
 [ $# = 0 ] && set -- $(cd "$here" && ls *.sh | grep -v record.sh | sed 's/\.sh$//')

@@ -1,7 +1,7 @@
-# Who may do what while auth is on: strangers, a user without a role, a user with one key, root.
+# Permissions with auth enabled: anonymous clients, a user without a role, a user with one key, root.
 e() {
   etcdctl "$@" 2>&1 | cat > out; status=${PIPESTATUS[0]}
-  # Ids and times differ, and help is in other words.
+  # Mask ids and times, which vary, and drop the help text, which is worded differently.
   { echo "\$ $*"; grep -v '^{"level"' out; } | sed -E '/^(NAME|Usage):/,$d
     s/ *\b[0-9a-f]{12,16}\b/ ID/g; s/[0-9]{17,20}/ID/g; s/127.0.0.1:[0-9]{4,}/HOST/g
     s/took( =)? [0-9.]+[mµ]?s/took TIME/; s/remaining.[0-9]+s/remaining(/

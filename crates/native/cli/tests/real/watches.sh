@@ -1,7 +1,7 @@
 # Watches, locks and elections.
 e() {
   timeout 8 etcdctl "$@" 2>&1 | cat > out; status=${PIPESTATUS[0]}
-  # Ids and times differ, and help is in other words.
+  # Mask ids and times, which vary, and drop the help text, which is worded differently.
   { echo "\$ $*"; grep -v '^{"level"' out; } | sed -E '/^(NAME|Usage):/,$d
     s/ *\b[0-9a-f]{12,16}\b/ ID/g; s/[0-9]{17,20}/ID/g; s/127.0.0.1:[0-9]{4,}/HOST/g
     s/took( =)? [0-9.]+[mµ]?s/took TIME/; s/remaining.[0-9]+s/remaining(/
@@ -12,7 +12,7 @@ for i in 1 2 3; do etcdctl put a$i $i > /dev/null; done
 etcdctl del a2 > /dev/null
 e watch a b c
 e watch a --rev=x
-# A watch ends with its time: its status is timeout's.
+# A watch runs until it is killed, so its exit status comes from timeout.
 w() {
   echo "$ watch $*"
   timeout 1 etcdctl watch "$@" > out 2>&1

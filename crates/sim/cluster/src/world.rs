@@ -8,25 +8,27 @@
 //! Work that no window depends on is left for [`World::catch_up`], which may run while members
 //! compute.
 
+mod absorb;
+mod plan;
+
 use std::collections::BTreeMap;
 
-use frame::{Action, LogKind, Loss, Outcome};
-use member::{CallId, Input, MemberConfig, Output, PeerConfig, TICK_US};
+use frame::{Action, Loss};
+use member::{CallId, Input, MemberConfig, PeerConfig};
 use serde::{Deserialize, Serialize};
 
-use crate::MemberEnd;
-use crate::checkers::{Checkers, Sight, Tally};
+use crate::checkers::{Checkers, Tally};
 use crate::data_dirs::Folder;
 use crate::disk::Disk;
 use crate::disk_faults::DiskTally;
 use crate::events::EventLog;
 use crate::flights::Flights;
-use crate::messages::{OpenCall, Question, nameless};
-use crate::network::{Fate, Network, NetworkOptions};
+use crate::messages::OpenCall;
+use crate::network::{Network, NetworkOptions};
 use crate::queue::{Event, Queue};
-use crate::slot::{HostSlot, MemberSlot, Process};
+use crate::slot::{HostSlot, MemberSlot};
 use crate::tamper::{Planted, Tampering};
-use crate::trace::{TurnDone, TurnTrace, run_digest};
+use crate::trace::{TurnDone, run_digest};
 use crate::{ActorId, HostInput, HostOutput, Micros};
 
 /// Settings of a world.
@@ -115,7 +117,7 @@ pub struct HostTurn {
     pub time: Micros,
     pub inputs: Vec<HostInput>,
     pub outputs: Vec<HostOutput>,
-    /// Its part of the trace hash ([`TurnTrace`]).
+    /// Its part of the trace hash ([`TurnTrace`](crate::trace::TurnTrace)).
     pub digest: u64,
 }
 
@@ -270,377 +272,6 @@ impl World {
         self.options.network.latency_us.min(self.options.disk_latency_us)
     }
 
-    /// Builds the next window, no wider than `width_us` or the lookahead and up to `limit`
-    /// inclusive. `None` if no event is due by then.
-    pub fn plan(&mut self, limit: Micros, width_us: Micros) -> Option<Window> {
-        loop {
-            let start = self.next_time().filter(|time| *time <= limit)?;
-            let mut end = (start + width_us.clamp(1, self.lookahead_us())).min(limit + 1);
-            match self.queue.next_act_before(end) {
-                Some(act) if act == start => {
-                    self.act_now(start);
-                    continue;
-                }
-                act => end = act.unwrap_or(end),
-            }
-            return Some(self.window(start, end));
-        }
-    }
-
-    /// World events come first at their instant, before any actor's.
-    fn act_now(&mut self, start: Micros) {
-        let event = self.queue.pop_act(start);
-        self.now = self.now.max(start.saturating_sub(1));
-        let (action, origin) = match event {
-            Some(Event::Act { action, origin }) => (action, origin),
-            Some(Event::Read { host, call, paths }) => {
-                return self.tell_data_dirs(start, host, call, paths);
-            }
-            _ => return,
-        };
-        match &action {
-            Action::Wait { .. } | Action::Settle => self.wait(start, action, origin),
-            // Reply to the console first, because the action may pause time.
-            action if action.is_about_time() && origin.is_some() => {
-                self.lab_reply(start, origin, Ok(String::new()));
-                let event = Event::Act { action: action.clone(), origin: None };
-                self.queue.push(start + self.options.network.latency_us, None, event);
-            }
-            action if action.is_about_time() => self.notice(Notice::Time(action.clone())),
-            action => {
-                let result = self.act_at(start, action);
-                self.lab_reply(start, origin, result);
-            }
-        }
-    }
-
-    fn window(&mut self, start: Micros, end: Micros) -> Window {
-        let mut window = Window { start, end, ..Window::default() };
-        let mut members: BTreeMap<u16, Vec<Turn<Input>>> = BTreeMap::new();
-        let mut hosts: BTreeMap<u16, Vec<Turn<HostInput>>> = BTreeMap::new();
-        while let Some((time, actor, events)) = self.queue.pop_before(end) {
-            match actor {
-                Some(ActorId::Member(to)) => {
-                    let mut items = Vec::with_capacity(events.len());
-                    items.extend(events.into_iter().filter_map(|event| self.due(time, to, event)));
-                    if !items.is_empty() {
-                        members.entry(to).or_default().push(Turn { time, items });
-                    }
-                }
-                Some(ActorId::Host(to)) => {
-                    let input = |event| match event {
-                        Event::Host(input) => input,
-                        event => unreachable!("{event:?} for a host"),
-                    };
-                    let items = events.into_iter().map(input).collect();
-                    hosts.entry(to).or_default().push(Turn { time, items });
-                }
-                None => unreachable!("a window ends before the world's next event"),
-            }
-        }
-        for (actor, slot) in self.hosts.iter().enumerate() {
-            if slot.next_wake.is_some_and(|wake| wake < end) {
-                hosts.entry(actor as u16).or_default();
-            }
-        }
-        window.members = members.into_iter().map(|(actor, turns)| Batch { actor, turns }).collect();
-        window.hosts = hosts.into_iter().map(|(actor, turns)| Batch { actor, turns }).collect();
-        window
-    }
-
-    /// The input that an event gives a member, if any. A tick also schedules the next one.
-    fn due(&mut self, time: Micros, to: u16, event: Event) -> Option<Input> {
-        match event {
-            Event::Member { incarnation, from, input } => {
-                self.deliverable(time, to, incarnation, from, input)
-            }
-            Event::Tick { incarnation } => {
-                let slot = &self.members[usize::from(to)];
-                let runs = slot.process == Process::Running;
-                if slot.incarnation != incarnation {
-                    return None;
-                }
-                let actor = Some(ActorId::Member(to));
-                self.queue.push(time + TICK_US, actor, Event::Tick { incarnation });
-                runs.then_some(Input::Tick)
-            }
-            event => unreachable!("{event:?} for a member"),
-        }
-    }
-
-    /// Returns the input unless the process has ended, is paused or is partitioned from the sender.
-    fn deliverable(
-        &mut self,
-        time: Micros,
-        to: u16,
-        incarnation: u32,
-        from: Option<ActorId>,
-        input: Input,
-    ) -> Option<Input> {
-        let slot = &mut self.members[usize::from(to)];
-        let alive = slot.incarnation == incarnation && slot.process.is_alive();
-        if !alive {
-            self.bounce(time, input);
-            return None;
-        }
-        if let Some(from) = from
-            && self.network.is_cut(from, ActorId::Member(to))
-        {
-            // Raft messages are lost, but a client connection keeps its data.
-            if matches!(from, ActorId::Host(_)) {
-                let event = Event::Member { incarnation, from: Some(from), input };
-                self.held.push((from, ActorId::Member(to), event));
-            }
-            return None;
-        }
-        if slot.process == Process::Paused {
-            slot.backlog.push(input);
-            return None;
-        }
-        Some(input)
-    }
-
-    /// Handles input for an ended process: a new call is refused and other input is dropped.
-    fn bounce(&mut self, time: Micros, input: Input) {
-        let (Input::Call { call, .. } | Input::Open { call, .. }) = input else { return };
-        let Some(open) = self.take_call(call) else { return };
-        let host = ActorId::Host(open.host);
-        if let Fate::Arrives(at) = self.network.send_on_connection(time, open.to, host) {
-            let refused = HostInput::Refused { call: open.host_call };
-            self.queue.push(at, Some(host), Event::Host(refused));
-        }
-    }
-
-    /// Takes the actors' results for a window, in any order.
-    pub fn absorb(&mut self, window: &Window, members: Vec<MemberAnswer>, hosts: Vec<HostAnswer>) {
-        let mut turns: Vec<(Micros, ActorId, Done)> = Vec::new();
-        for answer in members {
-            let actor = ActorId::Member(answer.actor);
-            let mut completed = answer.done.into_iter();
-            let mut trap = answer.trap;
-            for turn in answer.inputs {
-                let done = match completed.next() {
-                    Some(done) => Done::Member(turn.items, done),
-                    None => Done::Trapped(turn.items, trap.take()),
-                };
-                turns.push((turn.time, actor, done));
-            }
-        }
-        for answer in hosts {
-            let actor = ActorId::Host(answer.actor);
-            self.hosts[usize::from(answer.actor)].next_wake = answer.next_wake;
-            turns.extend(answer.turns.into_iter().map(|turn| (turn.time, actor, Done::Host(turn))));
-        }
-        turns.sort_by_key(|(time, actor, _)| (*time, *actor));
-        for (time, actor, done) in turns {
-            debug_assert!((window.start..window.end).contains(&time), "a turn outside its window");
-            match (actor, done) {
-                (ActorId::Member(actor), Done::Member(inputs, done)) => {
-                    self.member_turn(time, actor, inputs, done);
-                }
-                (ActorId::Member(actor), Done::Trapped(inputs, text)) => {
-                    self.trapped_turn(time, actor, inputs, text);
-                }
-                (ActorId::Host(actor), Done::Host(turn)) => self.host_turn(actor, turn),
-                _ => unreachable!("an answer of another kind of actor"),
-            }
-        }
-        self.now = window.end - 1;
-        self.flights.forget_before(self.now);
-    }
-
-    /// Checks the queued observations and applies completed disk operations. Call this after
-    /// [`World::absorb`], before reading violations or files.
-    pub fn catch_up(&mut self) {
-        self.checkers.catch_up();
-        self.members.iter_mut().for_each(|slot| slot.disk.catch_up());
-        for (time, text) in self.checkers.take_new() {
-            self.log.found(time, LogKind::Violation, text);
-        }
-        let lost = self.checkers.lost();
-        for loss in &lost[self.losses_told..] {
-            self.log.found(loss.time_us, LogKind::Fault, loss.text());
-        }
-        self.losses_told = lost.len();
-    }
-
-    fn member_turn(&mut self, time: Micros, actor: u16, inputs: Vec<Input>, done: TurnDone) {
-        let slot = &mut self.members[usize::from(actor)];
-        if !slot.process.is_alive() {
-            // The process ended earlier in this window, so later input has no receiver.
-            for input in inputs {
-                self.bounce(time, input);
-            }
-            return;
-        }
-        let TurnDone { outputs, digest } = done;
-        slot.trace.add(digest);
-        self.events += inputs.len() as u64;
-        for input in &inputs {
-            if let Input::DiskDone { op } = input {
-                slot.disk.complete(*op);
-            }
-        }
-        let starts = inputs.iter().any(|input| matches!(input, Input::Start { .. }));
-        if starts && !self.outlives_start(time, actor, &outputs) {
-            return;
-        }
-        for output in outputs {
-            let is_first_write = starts && matches!(output, Output::Disk { op: 0, .. });
-            self.member_output(time, actor, output);
-            if is_first_write {
-                // etcd creates or repairs its files before it does anything else.
-                self.members[usize::from(actor)].disk.finish();
-            }
-        }
-        let slot = &mut self.members[usize::from(actor)];
-        if starts && slot.over_rot && slot.process.is_alive() {
-            slot.over_rot = false;
-            self.disk_tally.harmless += 1;
-        }
-    }
-
-    /// A turn that ended in a trap has no outputs; the process is gone.
-    fn trapped_turn(&mut self, time: Micros, actor: u16, inputs: Vec<Input>, text: Option<String>) {
-        let slot = &self.members[usize::from(actor)];
-        let Some(text) = text.filter(|_| slot.process.is_alive()) else {
-            for input in inputs {
-                self.bounce(time, input);
-            }
-            return;
-        };
-        let outputs = vec![Output::Fatal { reason: text }];
-        let digest = TurnTrace::begin(time, &inputs).end(&outputs);
-        self.member_turn(time, actor, inputs, TurnDone { outputs, digest });
-    }
-
-    fn member_output(&mut self, time: Micros, actor: u16, output: Output) {
-        let from = ActorId::Member(actor);
-        match output {
-            Output::Peer { to, bytes, label } => self.peer_message(time, actor, to, bytes, label),
-            Output::Message { call, message } => self.stream_message(time, from, call, message),
-            Output::Reply { call, result, index } => {
-                if result.is_ok() && index > 0 {
-                    self.checkers.saw(time, Sight::Acknowledged { member: actor, index });
-                }
-                self.reply(time, from, call, result);
-            }
-            Output::Disk { op, ops } => {
-                self.disk(time, actor, op, ops);
-            }
-            Output::Trace(trace) => {
-                self.traced(time, actor, &trace);
-                self.checkers.saw(time, Sight::Trace { member: actor, trace });
-            }
-            Output::Exited => self.stopped(time, actor, "stopped"),
-            Output::Removed => self.stopped(time, actor, "removed from the cluster"),
-            Output::Fatal { reason } => self.end(time, actor, MemberEnd::Failed { reason }),
-        }
-    }
-
-    fn stopped(&mut self, time: Micros, actor: u16, reason: &str) {
-        self.end(time, actor, MemberEnd::Stopped { reason: reason.into() });
-    }
-
-    fn host_turn(&mut self, actor: u16, turn: HostTurn) {
-        let HostTurn { time, inputs, outputs, digest } = turn;
-        self.events += inputs.len() as u64;
-        let slot = &mut self.hosts[usize::from(actor)];
-        slot.trace.add(digest);
-        for input in &inputs {
-            match input {
-                HostInput::Reply { call, result: Ok(reply) } => {
-                    slot.call_ended(time, *call, Outcome::Ok, "");
-                    slot.call_revised(*call, reply);
-                }
-                HostInput::Reply { call, result: Err(status) } => {
-                    slot.call_ended(time, *call, Outcome::Failed, &status.message);
-                }
-                HostInput::Refused { call } => {
-                    slot.call_ended(time, *call, Outcome::Failed, "connection refused");
-                }
-                HostInput::ConnectionLost { call } => {
-                    slot.call_ended(time, *call, Outcome::Unknown, "connection lost");
-                }
-                _ => {}
-            }
-        }
-        self.checkers.saw(time, Sight::Heard { host: actor, inputs });
-        for output in outputs {
-            match output {
-                HostOutput::Call { call, address, method, metadata, request } => {
-                    let metadata = nameless(metadata);
-                    let (asked, sent) = (method.clone(), request.clone());
-                    let request = self.tamper_request((actor, call), &method, request);
-                    let question = Question { method, metadata, request: Some(request) };
-                    let member = self.call(time, actor, call, &address, question);
-                    let call = (actor, call);
-                    let sight = Sight::Asked { call, member, method: asked, request: sent };
-                    self.checkers.saw(time, sight);
-                }
-                HostOutput::Open { call, address, method, metadata } => {
-                    let metadata = nameless(metadata);
-                    let sight = Sight::Opened { call: (actor, call), method: method.clone() };
-                    self.checkers.saw(time, sight);
-                    let question = Question { method, metadata, request: None };
-                    self.call(time, actor, call, &address, question);
-                }
-                HostOutput::Message { call, message } => {
-                    let sight = Sight::Sent { call: (actor, call), message: message.clone() };
-                    self.checkers.saw(time, sight);
-                    self.on_stream(time, actor, call, Some(message));
-                }
-                HostOutput::CloseSend { call } => {
-                    self.on_stream(time, actor, call, None);
-                }
-                HostOutput::CancelCall { call } => {
-                    self.checkers.saw(time, Sight::GaveUp { call: (actor, call) });
-                    let slot = &mut self.hosts[usize::from(actor)];
-                    slot.call_ended(time, call, Outcome::Unknown, "gave up waiting");
-                    self.cancel_call(time, actor, call);
-                }
-                HostOutput::StartMember { process, start } => {
-                    self.start_member(time, actor, process, *start);
-                }
-                HostOutput::SignalMember { process, kill } => {
-                    self.signal_member(time, actor, process, kill);
-                }
-                HostOutput::PauseMember { process, is_paused } => {
-                    self.pause_member(time, actor, process, is_paused);
-                }
-                HostOutput::ReadDataDirs { call, paths } => {
-                    self.read_data_dirs(time, actor, call, paths);
-                }
-                HostOutput::ReadSockets { call } => self.tell_sockets(time, actor, call),
-                HostOutput::WriteDataDir { dir } => self.write_data_dir(actor, dir),
-                HostOutput::Clock { epoch_us } => self.clock_moved(time, actor, epoch_us),
-                HostOutput::Serve { call, message } => {
-                    self.stream_message(time, ActorId::Host(actor), call, message);
-                }
-                HostOutput::ServeEnd { call, result } => {
-                    self.reply(time, ActorId::Host(actor), call, result);
-                }
-                HostOutput::Listen { at, is_open } => {
-                    self.hosts[usize::from(actor)].listen(at, is_open);
-                }
-                HostOutput::Lab { call, action } => {
-                    let at = time + self.options.network.latency_us;
-                    let event = Event::Act { action, origin: Some((actor, call)) };
-                    self.queue.push(at, None, event);
-                }
-                HostOutput::Print { .. }
-                | HostOutput::Done { .. }
-                | HostOutput::Unfinished { .. }
-                | HostOutput::Taken { .. }
-                | HostOutput::Edit { .. }
-                | HostOutput::Hint { .. }
-                | HostOutput::Follow { .. }
-                | HostOutput::Left { .. }
-                | HostOutput::Profile { .. } => self.notice(Notice::Console(output)),
-            }
-        }
-    }
-
     /// The hash of all inputs and outputs up to now.
     pub fn trace_hash(&self) -> u64 {
         let members = self.members.iter().map(|s| (s.name.as_str(), s.trace.digest()));
@@ -684,10 +315,4 @@ impl World {
         self.checkers.finish(self.now);
         self.checkers.violations()
     }
-}
-
-enum Done {
-    Member(Vec<Input>, TurnDone),
-    Trapped(Vec<Input>, Option<String>),
-    Host(HostTurn),
 }

@@ -1,0 +1,155 @@
+//! Plans the next window: runs the world's own events and groups the due inputs by actor.
+
+use std::collections::BTreeMap;
+
+use frame::Action;
+use member::{Input, TICK_US};
+
+use super::{Batch, Notice, Turn, Window, World};
+use crate::network::Fate;
+use crate::queue::Event;
+use crate::slot::Process;
+use crate::{ActorId, HostInput, Micros};
+
+impl World {
+    /// Builds the next window, no wider than `width_us` or the lookahead and up to `limit`
+    /// inclusive. `None` if no event is due by then.
+    pub fn plan(&mut self, limit: Micros, width_us: Micros) -> Option<Window> {
+        loop {
+            let start = self.next_time().filter(|time| *time <= limit)?;
+            let mut end = (start + width_us.clamp(1, self.lookahead_us())).min(limit + 1);
+            match self.queue.next_act_before(end) {
+                Some(act) if act == start => {
+                    self.act_now(start);
+                    continue;
+                }
+                act => end = act.unwrap_or(end),
+            }
+            return Some(self.window(start, end));
+        }
+    }
+
+    /// World events come first at their instant, before any actor's.
+    fn act_now(&mut self, start: Micros) {
+        let event = self.queue.pop_act(start);
+        self.now = self.now.max(start.saturating_sub(1));
+        let (action, origin) = match event {
+            Some(Event::Act { action, origin }) => (action, origin),
+            Some(Event::Read { host, call, paths }) => {
+                return self.tell_data_dirs(start, host, call, paths);
+            }
+            _ => return,
+        };
+        match &action {
+            Action::Wait { .. } | Action::Settle => self.wait(start, action, origin),
+            // Reply to the console first, because the action may pause time.
+            action if action.is_about_time() && origin.is_some() => {
+                self.lab_reply(start, origin, Ok(String::new()));
+                let event = Event::Act { action: action.clone(), origin: None };
+                self.queue.push(start + self.options.network.latency_us, None, event);
+            }
+            action if action.is_about_time() => self.notice(Notice::Time(action.clone())),
+            action => {
+                let result = self.act_at(start, action);
+                self.lab_reply(start, origin, result);
+            }
+        }
+    }
+
+    fn window(&mut self, start: Micros, end: Micros) -> Window {
+        let mut window = Window { start, end, ..Window::default() };
+        let mut members: BTreeMap<u16, Vec<Turn<Input>>> = BTreeMap::new();
+        let mut hosts: BTreeMap<u16, Vec<Turn<HostInput>>> = BTreeMap::new();
+        while let Some((time, actor, events)) = self.queue.pop_before(end) {
+            match actor {
+                Some(ActorId::Member(to)) => {
+                    let mut items = Vec::with_capacity(events.len());
+                    items.extend(events.into_iter().filter_map(|event| self.due(time, to, event)));
+                    if !items.is_empty() {
+                        members.entry(to).or_default().push(Turn { time, items });
+                    }
+                }
+                Some(ActorId::Host(to)) => {
+                    let input = |event| match event {
+                        Event::Host(input) => input,
+                        event => unreachable!("{event:?} for a host"),
+                    };
+                    let items = events.into_iter().map(input).collect();
+                    hosts.entry(to).or_default().push(Turn { time, items });
+                }
+                None => unreachable!("a window ends before the world's next event"),
+            }
+        }
+        for (actor, slot) in self.hosts.iter().enumerate() {
+            if slot.next_wake.is_some_and(|wake| wake < end) {
+                hosts.entry(actor as u16).or_default();
+            }
+        }
+        window.members = members.into_iter().map(|(actor, turns)| Batch { actor, turns }).collect();
+        window.hosts = hosts.into_iter().map(|(actor, turns)| Batch { actor, turns }).collect();
+        window
+    }
+
+    /// The input that an event gives a member, if any. A tick also schedules the next one.
+    fn due(&mut self, time: Micros, to: u16, event: Event) -> Option<Input> {
+        match event {
+            Event::Member { incarnation, from, input } => {
+                self.deliverable(time, to, incarnation, from, input)
+            }
+            Event::Tick { incarnation } => {
+                let slot = &self.members[usize::from(to)];
+                let runs = slot.process == Process::Running;
+                if slot.incarnation != incarnation {
+                    return None;
+                }
+                let actor = Some(ActorId::Member(to));
+                self.queue.push(time + TICK_US, actor, Event::Tick { incarnation });
+                runs.then_some(Input::Tick)
+            }
+            event => unreachable!("{event:?} for a member"),
+        }
+    }
+
+    /// Returns the input unless the process has ended, is paused or is partitioned from the sender.
+    fn deliverable(
+        &mut self,
+        time: Micros,
+        to: u16,
+        incarnation: u32,
+        from: Option<ActorId>,
+        input: Input,
+    ) -> Option<Input> {
+        let slot = &mut self.members[usize::from(to)];
+        let alive = slot.incarnation == incarnation && slot.process.is_alive();
+        if !alive {
+            self.bounce(time, input);
+            return None;
+        }
+        if let Some(from) = from
+            && self.network.is_cut(from, ActorId::Member(to))
+        {
+            // Raft messages are lost, but a client connection keeps its data.
+            if matches!(from, ActorId::Host(_)) {
+                let event = Event::Member { incarnation, from: Some(from), input };
+                self.held.push((from, ActorId::Member(to), event));
+            }
+            return None;
+        }
+        if slot.process == Process::Paused {
+            slot.backlog.push(input);
+            return None;
+        }
+        Some(input)
+    }
+
+    /// Handles input for an ended process: a new call is refused and other input is dropped.
+    pub(super) fn bounce(&mut self, time: Micros, input: Input) {
+        let (Input::Call { call, .. } | Input::Open { call, .. }) = input else { return };
+        let Some(open) = self.take_call(call) else { return };
+        let host = ActorId::Host(open.host);
+        if let Fate::Arrives(at) = self.network.send_on_connection(time, open.to, host) {
+            let refused = HostInput::Refused { call: open.host_call };
+            self.queue.push(at, Some(host), Event::Host(refused));
+        }
+    }
+}

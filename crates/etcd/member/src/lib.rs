@@ -13,7 +13,7 @@
 //! `member` connects the layers, as `etcdserver/server.go` does. `offline` implements the tools
 //! that work on a stopped member's files. The other modules hold types that all layers share.
 //!
-//! Left out: TLS between members.
+//! TLS between members is modelled outside this crate, in `cluster::peer_tls`.
 
 mod body;
 mod bootstrap;

@@ -1,9 +1,11 @@
 //! The command-line tools, one per file.
 //!
-//! Each is a function from a [`posix::Process`] to an exit status. Tools depend on neither the
-//! shell nor each other, and start other programs by name. A table ([`posix::Options`]) lists all
-//! options of the real tool as implemented, ignored or unsupported. Tools that parse their own
-//! arguments have a comment in [`TOOLS`] that explains why.
+//! Each is a function from a [`posix::Process`] to an exit status. Tools do not depend on the
+//! shell, and start other programs by name. A few share code: for example, `awk` uses `sed`'s
+//! substitution and `ls` uses `stat`'s mode text.
+//!
+//! A table ([`posix::Options`]) lists all options of the real tool as implemented, ignored or
+//! unsupported. Tools that parse their own arguments have a comment in [`TOOLS`] that explains why.
 
 mod archive;
 mod awk;

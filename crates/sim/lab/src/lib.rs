@@ -5,7 +5,7 @@
 //! member. A run is fully determined by its options and the user's inputs ([`Recorded`]), which
 //! [`Lab::trace_hash`] verifies.
 //!
-//! Not in this crate: branches, seeking, links and lessons.
+//! Module `step` runs the steps of lessons. Not in this crate: branches, seeking and links.
 
 #[cfg(feature = "host")]
 mod case_pki;

@@ -10,7 +10,7 @@
 //! service returns its result as a value ([`Answer`]). Only [`Services`] delivers results, because
 //! the recipient may be another service ([`To`]).
 //!
-//! Left out: TLS between members.
+//! TLS between members is modelled outside this crate, in `cluster::peer_tls`.
 
 mod auth;
 mod clients;

@@ -63,31 +63,9 @@ fn leader_stats(desk: &Desk<'_>) -> String {
     format!("{{\"leader\":\"{:x}\",\"followers\":{{{}}}}}", desk.member_id, followers.join(","))
 }
 
-/// As Go's `Duration.String` writes it.
+/// Go's `Duration.String`. Like `time.Since`, it saturates at about 292 years.
 fn duration(us: Micros) -> String {
-    let decimals = |whole: u64, part: u64, width: usize, unit: &str| {
-        let digits = format!("{part:0width$}");
-        match digits.trim_end_matches('0') {
-            "" => format!("{whole}{unit}"),
-            digits => format!("{whole}.{digits}{unit}"),
-        }
-    };
-    let seconds = us / 1_000_000;
-    if us == 0 {
-        return "0s".into();
-    }
-    if us < 1000 {
-        return format!("{us}µs");
-    }
-    if seconds == 0 {
-        return decimals(us / 1000, us % 1000, 3, "ms");
-    }
-    let tail = decimals(seconds % 60, us % 1_000_000, 6, "s");
-    match (seconds / 3600, seconds / 60 % 60) {
-        (0, 0) => tail,
-        (0, minutes) => format!("{minutes}m{tail}"),
-        (hours, minutes) => format!("{hours}h{minutes}m{tail}"),
-    }
+    golang::duration::format_ns(i64::try_from(us.saturating_mul(1_000)).unwrap_or(i64::MAX))
 }
 
 #[cfg(test)]

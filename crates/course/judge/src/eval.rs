@@ -31,7 +31,7 @@ pub(crate) enum Op {
 }
 
 /// The reason given when the stored state is unknown.
-const NOBODY: &str = "no member of the cluster runs";
+const NO_RUNNING_MEMBER: &str = "no member of the cluster runs";
 
 impl Check {
     /// Adds the cluster state that this check needs to `look`.
@@ -87,10 +87,10 @@ impl Check {
                     (Ok(()), _) => Err(format!("this must not hold: {text}")),
                 }
             }
-            Check::Not(..) => Err(NOBODY.into()),
+            Check::Not(..) => Err(NO_RUNNING_MEMBER.into()),
             Check::Is(term) => {
                 let value = term.value(facts)?;
-                if holds(&value) { Ok(()) } else { Err(words::not_so(term, &value)) }
+                if holds(&value) { Ok(()) } else { Err(words::unmet_reason(term, &value)) }
             }
             Check::Compare(left, op, right) => compare(facts, left, *op, right),
         }
@@ -267,7 +267,7 @@ impl Call {
             | Function::Watchers
             | Function::Events => self.host(facts),
             _ => {
-                let looked = situation.looked.as_ref().ok_or(NOBODY)?;
+                let looked = situation.looked.as_ref().ok_or(NO_RUNNING_MEMBER)?;
                 self.stored(facts, looked)
             }
         })

@@ -97,7 +97,7 @@ fn missing(term: &Term) -> String {
 }
 
 /// A term that should hold and does not.
-pub(crate) fn not_so(term: &Term, value: &Value) -> String {
+pub(crate) fn unmet_reason(term: &Term, value: &Value) -> String {
     let Term::Call(call) = term else { return format!("{} does not hold", what(term)) };
     if *value == Value::None {
         return missing(term);

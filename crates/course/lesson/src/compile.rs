@@ -10,9 +10,9 @@ use crate::index::{Entry, tracks};
 use crate::manifest::{Manifest, line_at, read};
 use crate::page::Page;
 use crate::scenes::scenes;
-use crate::sheet::{Sheet, StepData, lines};
 use crate::text::parse;
 use crate::validate::{Problems, is_id};
+use crate::validator::{ManifestValidator, StepData, lines};
 use crate::{Compiled, Course, FIRST_LANGUAGE, Files, Scene, Shown, Ways, file_name};
 
 /// Compiles the index, scenes and lessons.
@@ -26,7 +26,8 @@ pub(crate) fn course(files: &Files) -> Course {
     for entry in &entries {
         let known: BTreeSet<&str> = entries.iter().map(|entry| entry.id.as_str()).collect();
         let before = problems.len();
-        let joiner = Joiner { files, entry, known, scenes: &scenes, problems: &mut problems };
+        let joiner =
+            LessonCompiler { files, entry, known, scenes: &scenes, problems: &mut problems };
         let joined = joiner.lesson();
         // Skip a lesson with problems, because running it would only repeat them.
         if let (Some((card, compiled)), true) = (joined, problems.len() == before) {
@@ -38,7 +39,7 @@ pub(crate) fn course(files: &Files) -> Course {
 }
 
 /// Combines one lesson's manifest and texts.
-struct Joiner<'j> {
+struct LessonCompiler<'j> {
     files: &'j Files,
     entry: &'j Entry,
     known: BTreeSet<&'j str>,
@@ -46,7 +47,7 @@ struct Joiner<'j> {
     problems: &'j mut Problems,
 }
 
-impl Joiner<'_> {
+impl LessonCompiler<'_> {
     fn lesson(mut self) -> Option<(LessonCard, Compiled)> {
         let id = self.entry.id.clone();
         let file = format!("{id}/lesson.toml");
@@ -63,7 +64,8 @@ impl Joiner<'_> {
             }
         };
         let (options, start) = self.session(&file, source, &manifest);
-        let mut sheet = Sheet { file: &file, source, problems: self.problems, options: &options };
+        let mut sheet =
+            ManifestValidator { file: &file, source, problems: self.problems, options: &options };
         sheet.lesson(&manifest, &self.known);
         let (steps, ways) = sheet.steps(&manifest);
         let data = Data { manifest, options, start, steps, ways };

@@ -19,11 +19,11 @@ mod markdown;
 mod page;
 mod scenes;
 mod session;
-mod sheet;
 #[cfg(test)]
 mod tests;
 mod text;
 mod validate;
+mod validator;
 
 use std::collections::BTreeMap;
 

@@ -5,9 +5,9 @@ use frame::{Block, Goal, Inline, LessonStep, Question, Step};
 use crate::Shown;
 use crate::commands::{Run, in_blocks, in_words};
 use crate::markdown::{At, Fence, Piece, plain};
-use crate::sheet::StepData;
 use crate::text::{LessonText, StepText};
 use crate::validate::{Problems, count, question_words, too_long, words};
+use crate::validator::StepData;
 
 /// A step has three hints: a nudge, the command's syntax and the full command.
 const HINTS: usize = 3;

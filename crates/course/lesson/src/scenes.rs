@@ -13,12 +13,12 @@ use toml::Spanned;
 use crate::manifest::{line_at, read};
 use crate::markdown::inlines;
 use crate::session::Session;
-use crate::sheet::lines;
 use crate::validate::{Problems, is_id};
+use crate::validator::lines;
 use crate::{FIRST_LANGUAGE, Files, Scene};
 
 /// The scenes directory, relative to the lessons directory.
-const FOLDER: &str = "scenes/";
+const SCENES_DIR: &str = "scenes/";
 const SUFFIX: &str = ".toml";
 
 /// The schema of a scene file.
@@ -63,7 +63,7 @@ const MACHINES_MAX: usize = 8;
 /// All scenes, by name.
 pub(crate) fn scenes(files: &Files, problems: &mut Problems) -> Vec<Scene> {
     let named = files.iter().filter_map(|(path, source)| {
-        let name = path.strip_prefix(FOLDER)?.strip_suffix(SUFFIX)?;
+        let name = path.strip_prefix(SCENES_DIR)?.strip_suffix(SUFFIX)?;
         Some((path, name, source))
     });
     let mut all = Vec::new();

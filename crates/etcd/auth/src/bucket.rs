@@ -81,11 +81,11 @@ fn read_auth(store: &mut AuthStore, pairs: &Pairs) -> Result<(), Error> {
     Ok(())
 }
 
-/// Decodes a bucket into a map by name. `is_sound` validates each value against its name.
+/// Decodes a bucket into a map by name. `is_valid` validates each value against its name.
 fn read<M: Message + Default>(
     bucket: &'static str,
     pairs: &Pairs,
-    is_sound: fn(&str, &M) -> bool,
+    is_valid: fn(&str, &M) -> bool,
 ) -> Result<BTreeMap<String, M>, Error> {
     let corrupt = Error::Corrupt(bucket);
     if !pairs.is_sorted_by(|a, b| a.0 < b.0) {
@@ -94,7 +94,7 @@ fn read<M: Message + Default>(
     let named = pairs.iter().map(|(key, value)| {
         let name = String::from_utf8(key.clone()).map_err(|_| corrupt)?;
         let value = M::decode(&value[..]).map_err(|_| corrupt)?;
-        if !name.is_empty() && is_sound(&name, &value) { Ok((name, value)) } else { Err(corrupt) }
+        if !name.is_empty() && is_valid(&name, &value) { Ok((name, value)) } else { Err(corrupt) }
     });
     named.collect()
 }

@@ -2,7 +2,7 @@
 
 use auth::{AuthStore, Error};
 
-use crate::support::{Short, read};
+use crate::support::{StoreExt, read};
 
 fn value(store: &AuthStore, bucket: &str, key: &str) -> Option<Vec<u8>> {
     let (_, pairs) = store.buckets().into_iter().find(|(name, _)| *name == bucket)?;

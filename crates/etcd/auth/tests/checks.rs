@@ -5,7 +5,7 @@ use bytes::Bytes;
 use proto::etcdserverpb::request_op::Request;
 use proto::etcdserverpb::*;
 
-use crate::support::{Short, read, readwrite, write};
+use crate::support::{StoreExt, read, readwrite, write};
 
 type Check = Result<(), Error>;
 const DENIED: Check = Err(Error::PermissionDenied);

@@ -7,7 +7,7 @@ use auth::{
 use proptest::prelude::*;
 use proto::etcdserverpb::*;
 
-use crate::support::{SALT, Short};
+use crate::support::{SALT, StoreExt};
 
 #[test]
 fn hashes_are_those_of_another_implementation() {

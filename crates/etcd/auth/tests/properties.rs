@@ -7,7 +7,7 @@ use proptest::prelude::*;
 use proto::authpb::permission::Type;
 use proto::authpb::{Permission, Role};
 
-use crate::support::Short;
+use crate::support::StoreExt;
 
 /// All keys of one to four letters `a`, `b`, and the zero byte: enough to tell any two ranges with
 /// ends of up to three letters apart.

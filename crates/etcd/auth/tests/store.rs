@@ -5,7 +5,7 @@ use proto::Code;
 use proto::authpb::permission::Type;
 use proto::etcdserverpb::*;
 
-use crate::support::{Short, read, readwrite, write};
+use crate::support::{StoreExt, read, readwrite, write};
 
 #[test]
 fn the_auth_revision_increases_once_per_effective_change() {

@@ -4,7 +4,7 @@ use auth::{Access, AuthStore, RangePermissions, is_valid_permission_range};
 use proto::authpb::Role;
 use serde_json::Value;
 
-use crate::support::{Short, read, table};
+use crate::support::{StoreExt, read, table};
 
 /// Converts a table's range end to wire form: null is open-ended.
 fn open(end: &Value) -> &str {

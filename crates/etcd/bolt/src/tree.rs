@@ -31,13 +31,13 @@ pub(crate) struct Tree {
 
 #[derive(Clone, Default)]
 struct Level {
-    elements: Vec<Waiting>,
+    elements: Vec<BufferedElement>,
     /// Keys and values of the elements, one after the other.
     data: Vec<u8>,
 }
 
 #[derive(Clone)]
-struct Waiting {
+struct BufferedElement {
     flags: u32,
     key_len: u32,
     value_len: u32,
@@ -137,7 +137,7 @@ impl Level {
 
     fn add(&mut self, flags: u32, key: &[u8], value: &[u8], child: u64) {
         let (key_len, value_len) = (key.len() as u32, value.len() as u32);
-        self.elements.push(Waiting { flags, key_len, value_len, child });
+        self.elements.push(BufferedElement { flags, key_len, value_len, child });
         self.data.extend_from_slice(key);
         self.data.extend_from_slice(value);
     }
@@ -186,7 +186,7 @@ impl Level {
     fn render(&self, out: &mut Vec<u8>, count: usize, branch: bool) -> usize {
         let start = out.len();
         let elements = &self.elements[..count];
-        out.reserve(PAGE_HEADER_BYTES + elements.iter().map(Waiting::size).sum::<usize>());
+        out.reserve(PAGE_HEADER_BYTES + elements.iter().map(BufferedElement::size).sum::<usize>());
         out.resize(start + PAGE_HEADER_BYTES, 0);
         let flags = if branch { BRANCH_FLAG } else { LEAF_FLAG };
         put_header(&mut out[start..], 0, flags, count as u16, 0);
@@ -207,7 +207,7 @@ impl Level {
     }
 }
 
-impl Waiting {
+impl BufferedElement {
     fn data_len(&self) -> usize {
         self.key_len as usize + self.value_len as usize
     }

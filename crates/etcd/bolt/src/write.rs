@@ -113,7 +113,7 @@ impl Writer {
 
     /// A writer that continues from this point and omits the pages that are already written.
     pub fn onward(&mut self) -> Writer {
-        self.add_up();
+        self.update_checksum();
         let size = self.file.page_size_bytes as usize;
         let bytes = std::mem::take(&mut self.file.bytes);
         let mut onward = self.clone();
@@ -143,13 +143,13 @@ impl Writer {
         let free = self.least_bytes.div_ceil(size as u64).saturating_sub(pages);
         let freelist = if free > 0 { NO_FREELIST } else { FREELIST_PAGE };
         self.file.bytes.resize(self.file.bytes.len() + free as usize * size, 0);
-        self.add_up();
+        self.update_checksum();
         let place = (root, freelist, pages + free);
         meta::seal(&mut self.file.bytes, self.file.page_size_bytes, place, self.sum.digest());
         Ok(self.file.bytes)
     }
 
-    fn add_up(&mut self) {
+    fn update_checksum(&mut self) {
         self.sum.update(&self.file.bytes[self.summed_bytes..]);
         self.summed_bytes = self.file.bytes.len();
     }

@@ -18,7 +18,7 @@ use sha2::{Digest, Sha256};
 use crate::support::{content, open, written, written_with};
 
 /// How long a member may take to elect its first leader.
-const PATIENCE: Duration = Duration::from_secs(20);
+const STARTUP_TIMEOUT: Duration = Duration::from_secs(20);
 
 #[test]
 fn files_interoperate_with_a_real_etcd() {
@@ -247,7 +247,7 @@ impl Member {
         let start = Instant::now();
         while !member.is_healthy() {
             let log = || fs::read_to_string(dir.with_extension("log")).unwrap_or_default();
-            assert!(start.elapsed() < PATIENCE, "{}", log());
+            assert!(start.elapsed() < STARTUP_TIMEOUT, "{}", log());
         }
         member
     }

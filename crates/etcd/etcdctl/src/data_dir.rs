@@ -11,7 +11,7 @@ use golang::quote::quote;
 use golang::zap;
 
 /// How long a tool waits for the database lock before printing a notice.
-const PATIENCE_US: u64 = 1_000_000;
+const LOCK_NOTICE_US: u64 = 1_000_000;
 
 /// Go's `filepath.Join`. An empty `dir` yields `rest` alone.
 pub(crate) fn join(dir: &str, rest: &str) -> String {
@@ -30,7 +30,11 @@ pub(crate) fn db(dir: &str) -> String {
 ///
 /// # Errors
 /// Go's message, when the directory does not exist.
-pub(crate) fn read_folder(files: &dyn Files, dir: &str, to: &str) -> Result<Vec<DiskFile>, String> {
+pub(crate) fn read_dir_files(
+    files: &dyn Files,
+    dir: &str,
+    to: &str,
+) -> Result<Vec<DiskFile>, String> {
     let names = files.list_dir(dir)?;
     let file = |name: String| {
         let bytes = files.read_file(&format!("{dir}/{name}"))?;
@@ -45,11 +49,11 @@ pub(crate) async fn lock(invocation: &Invocation<'_>, path: &str, hint: &str) ->
     let system = invocation.system;
     let timeout_ns = u64::try_from(invocation.flags.duration_ns("timeout")).unwrap_or(0);
     if timeout_ns > 0 {
-        let patience = system.sleep_us(timeout_ns / 1_000);
-        return task::before(Box::pin(system.lock_file(path)), patience).await.is_some();
+        let lock_timeout = system.sleep_us(timeout_ns / 1_000);
+        return task::before(Box::pin(system.lock_file(path)), lock_timeout).await.is_some();
     }
     let mut locking = Box::pin(system.lock_file(path));
-    if task::before(locking.as_mut(), system.sleep_us(PATIENCE_US)).await.is_none() {
+    if task::before(locking.as_mut(), system.sleep_us(LOCK_NOTICE_US)).await.is_none() {
         let quoted = quote(path.as_bytes());
         invocation
             .stderr(format!("waiting for etcd to close and release its lock on {quoted}{hint}\n"));

@@ -12,9 +12,9 @@ use crate::system::LocalFuture;
 
 /// A change counter shared by the futures of one tree. A combinator polls again if it has advanced.
 #[derive(Debug, Default)]
-pub(crate) struct Stir(Cell<u64>);
+pub(crate) struct ChangeCounter(Cell<u64>);
 
-impl Stir {
+impl ChangeCounter {
     /// Records a change to state that another future reads.
     pub(crate) fn note(&self) {
         self.0.set(self.0.get().wrapping_add(1));
@@ -52,19 +52,19 @@ pub(crate) async fn all<T>(mut work: Vec<LocalFuture<'_, T>>) -> Vec<T> {
     done
 }
 
-/// Runs `work` concurrently with the futures in `crew`, to which more may be added meanwhile. The
+/// Runs `work` concurrently with the futures in `tasks`, to which more may be added meanwhile. The
 /// first error ends all of them.
-pub(crate) async fn with_crew<'f, T, E>(
-    stir: &Stir,
-    crew: &RefCell<Vec<LocalFuture<'f, Result<(), E>>>>,
+pub(crate) async fn with_tasks<'f, T, E>(
+    changes: &ChangeCounter,
+    tasks: &RefCell<Vec<LocalFuture<'f, Result<(), E>>>>,
     work: impl Future<Output = Result<T, E>>,
 ) -> Result<T, E> {
     let mut work = pin!(work);
     let mut running = Vec::new();
     poll_fn(|context| {
         loop {
-            let before = stir.0.get();
-            running.append(&mut crew.borrow_mut());
+            let before = changes.0.get();
+            running.append(&mut tasks.borrow_mut());
             let mut failed = None;
             running.retain_mut(|future: &mut LocalFuture<'f, Result<(), E>>| {
                 match future.as_mut().poll(context) {
@@ -82,7 +82,7 @@ pub(crate) async fn with_crew<'f, T, E>(
             if let Poll::Ready(result) = work.as_mut().poll(context) {
                 return Poll::Ready(result);
             }
-            if stir.0.get() == before {
+            if changes.0.get() == before {
                 return Poll::Pending;
             }
         }
@@ -92,19 +92,19 @@ pub(crate) async fn with_crew<'f, T, E>(
 
 /// Runs `work` concurrently with `background`. The futures are boxed to limit monomorphisation.
 pub(crate) async fn beside<'f, T>(
-    stir: &Stir,
+    changes: &ChangeCounter,
     mut background: LocalFuture<'f, ()>,
     mut work: LocalFuture<'f, T>,
 ) -> T {
     let mut over = false;
     poll_fn(|context| {
         loop {
-            let before = stir.0.get();
+            let before = changes.0.get();
             over = over || background.as_mut().poll(context).is_ready();
             if let Poll::Ready(value) = work.as_mut().poll(context) {
                 return Poll::Ready(value);
             }
-            if stir.0.get() == before {
+            if changes.0.get() == before {
                 return Poll::Pending;
             }
         }

@@ -81,7 +81,7 @@ impl Outbox {
     }
 
     /// Sends a non-raft message, which the diagram shows as `kind`.
-    pub(crate) fn tell(&mut self, to: u64, message: &PeerMessage, kind: MessageKind) {
+    pub(crate) fn send_peer_message(&mut self, to: u64, message: &PeerMessage, kind: MessageKind) {
         match message.encode() {
             Ok(bytes) => self.peer(to, bytes, PeerLabel { kind, ..PeerLabel::default() }),
             Err(reason) => self.fail(reason),
@@ -116,8 +116,8 @@ impl Answers<'_> {
     }
 
     /// Sends a request or response to a peer's services.
-    pub(crate) fn tell(&mut self, to: u64, message: &PeerMessage) {
-        self.out.tell(to, message, MessageKind::Other);
+    pub(crate) fn send_peer_message(&mut self, to: u64, message: &PeerMessage) {
+        self.out.send_peer_message(to, message, MessageKind::Other);
     }
 
     /// The backend's file.

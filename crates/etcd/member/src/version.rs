@@ -75,7 +75,7 @@ pub(crate) fn check_cluster(own: &str, cluster: Option<&str>) -> Result<(), Stri
 }
 
 /// The version assumed for a database that records none: the last release without the field.
-pub(crate) const UNTOLD_STORAGE_VERSION: &str = "3.5.0";
+pub(crate) const DEFAULT_STORAGE_VERSION: &str = "3.5.0";
 
 #[cfg(test)]
 mod tests {

@@ -150,7 +150,7 @@ impl Lessor {
     pub fn renew(&mut self, id: i64, now: Micros) -> Result<Renewal, LeaseError> {
         let expiries = self.expiries.as_mut().ok_or(LeaseError::NotPrimary)?;
         let lease = self.leases.get(&id).ok_or(LeaseError::NotFound)?;
-        if expiries.is_over(id, now) {
+        if expiries.is_expired(id, now) {
             return Ok(Renewal::Revoking);
         }
         let clears_checkpoint = self.checkpoints.are_on() && lease.remaining_ttl_s > 0;

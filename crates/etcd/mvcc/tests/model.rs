@@ -12,7 +12,7 @@ use proto::etcdserverpb::{
 use proto::{Status, error};
 
 use crate::support::build::{bytes, op};
-use crate::support::naive::{Model, Told, written};
+use crate::support::naive::{Events, Model, written};
 
 #[derive(Clone, Debug)]
 enum Op {
@@ -125,7 +125,7 @@ fn any_op() -> impl Strategy<Value = Op> {
     ]
 }
 
-fn told(changes: Vec<Change>) -> Told {
+fn told(changes: Vec<Change>) -> Events {
     changes.into_iter().map(|c| (c.kv.key, c.deleted, c.kv.mod_revision)).collect()
 }
 

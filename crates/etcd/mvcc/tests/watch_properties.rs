@@ -194,7 +194,7 @@ impl World {
     }
 
     /// The events that a watcher must still receive, up to revision `upto`.
-    fn owed(&self, watch: &Watch, upto: i64) -> Vec<Event> {
+    fn pending_events(&self, watch: &Watch, upto: i64) -> Vec<Event> {
         let keys = KeyRange::from_wire(&watch.key, &watch.end);
         self.log
             .iter()
@@ -229,7 +229,7 @@ impl World {
     fn progress_is_true(&mut self, who: (StreamId, i64), rev: i64) {
         let watch = &self.watches[&who];
         assert!(!watch.compacted && watch.start <= rev, "{who:?} is not there yet");
-        assert_eq!(self.owed(watch, rev), [], "{who:?} was promised all up to {rev}");
+        assert_eq!(self.pending_events(watch, rev), [], "{who:?} was promised all up to {rev}");
         let watch = self.watches.get_mut(&who).expect("looked up above");
         watch.next = watch.next.max(rev + 1);
     }
@@ -267,7 +267,7 @@ impl World {
         let revs: BTreeSet<i64> = revs.collect();
         let last = *revs.last().expect("an event");
         assert!(revs.len() <= self.options.batch_revs);
-        assert_eq!(response.events, self.owed(watch, last), "{who:?} {watch:?}");
+        assert_eq!(response.events, self.pending_events(watch, last), "{who:?} {watch:?}");
         self.watches.get_mut(&who).expect("looked up above").next = last + 1;
         self.events += response.events.len();
     }
@@ -371,7 +371,11 @@ impl World {
             self.response(stream, &response);
         }
         for (who, watch) in self.watches.iter().filter(|(_, watch)| watch.live) {
-            assert_eq!(self.owed(watch, self.store.rev()), [], "{who:?} should have them");
+            assert_eq!(
+                self.pending_events(watch, self.store.rev()),
+                [],
+                "{who:?} should have them"
+            );
         }
         let alive = self.watches.values().filter(|watch| !watch.compacted).count();
         assert_eq!(self.hub.watcher_count(), alive);
@@ -385,7 +389,7 @@ impl World {
         assert_eq!(self.hub.unsynced_count(), 0);
         let rev = self.store.rev();
         for watch in self.watches.values().filter(|watch| !watch.compacted) {
-            assert_eq!(self.owed(watch, rev), []);
+            assert_eq!(self.pending_events(watch, rev), []);
         }
         let lost = self.watches.iter().filter(|(_, watch)| watch.compacted);
         let lost: Vec<(StreamId, i64)> = lost.map(|(who, _)| *who).collect();

@@ -154,7 +154,7 @@ fn parse(der: &[u8]) -> Result<Certificate, NotDer> {
     if let Some(mut extensions) = body.optional(der::context(3))? {
         let extensions = extension::read_all(extensions.inside(der::SEQUENCE)?)?;
         for extension in &extensions {
-            certificate.heed(extension)?;
+            certificate.apply_extension(extension)?;
         }
         certificate.extensions = extensions;
     }
@@ -164,7 +164,7 @@ fn parse(der: &[u8]) -> Result<Certificate, NotDer> {
 
 impl Certificate {
     /// Extracts the fields that verification needs from an extension.
-    fn heed(&mut self, extension: &Extension) -> Result<(), NotDer> {
+    fn apply_extension(&mut self, extension: &Extension) -> Result<(), NotDer> {
         match extension.read()? {
             Content::BasicConstraints { is_ca, path_len_max } => {
                 (self.is_ca, self.path_len_max) = (Some(is_ca), path_len_max);

@@ -119,7 +119,7 @@ impl Transcript {
     fn check_proof(&self, chain: &[Certificate], signature: &[u8]) -> Result<(), ClientFault> {
         let Some(leaf) = chain.first() else { return Ok(()) };
         let signed = self.signed_by(CLIENT, chain);
-        leaf.public_key.verify_own(&signed, signature).map_err(|_| ClientFault::NoProof)
+        leaf.public_key.verify_sha256(&signed, signature).map_err(|_| ClientFault::NoProof)
     }
 }
 
@@ -226,7 +226,7 @@ impl ClientConfig {
             verify(&chain, &VerifyOptions { roots, host: Some(host), now_s, usage })?;
         }
         // Even when verification is skipped, the server must hold the certificate's key.
-        leaf.public_key.verify_own(&transcript.signed_by(SERVER, &chain), server.signature)
+        leaf.public_key.verify_sha256(&transcript.signed_by(SERVER, &chain), server.signature)
     }
 
     /// The client's chain and its proof that it has the key, for a server that asks; both are empty

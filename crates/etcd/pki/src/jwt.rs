@@ -45,7 +45,7 @@ pub fn verified(key: &PublicKey, token: &str) -> Option<Vec<u8>> {
             der::write_all(der::SEQUENCE, &[der::write_unsigned(r), der::write_unsigned(s)])
         }
     };
-    key.verify_own(text.as_bytes(), &signature).ok()?;
+    key.verify_sha256(text.as_bytes(), &signature).ok()?;
     proto::base64::decode(LETTERS, claims)
 }
 

@@ -113,7 +113,7 @@ impl PublicKey {
     }
 
     /// Verifies a signature that [`PrivateKey::sign`] made with SHA-256.
-    pub(crate) fn verify_own(&self, message: &[u8], signature: &[u8]) -> Result<(), Error> {
+    pub(crate) fn verify_sha256(&self, message: &[u8], signature: &[u8]) -> Result<(), Error> {
         let is_rsa = matches!(self, PublicKey::Rsa(_));
         self.verify(Algorithm { is_rsa, digest: Digest::Sha256 }, message, signature)
     }
@@ -305,12 +305,12 @@ mod tests {
         let key = PrivateKey::from_seed(b"a");
         let signature = key.sign(Digest::Sha256, b"message");
         assert_eq!(signature, PrivateKey::from_seed(b"a").sign(Digest::Sha256, b"message"));
-        assert_eq!(key.public_key().verify_own(b"message", &signature), Ok(()));
+        assert_eq!(key.public_key().verify_sha256(b"message", &signature), Ok(()));
         let wrong = Err(Error::BadSignature);
-        assert_eq!(key.public_key().verify_own(b"massage", &signature), wrong);
+        assert_eq!(key.public_key().verify_sha256(b"massage", &signature), wrong);
         let other = PrivateKey::from_seed(b"b").public_key();
-        assert_eq!(other.verify_own(b"message", &signature), wrong);
-        assert_eq!(key.public_key().verify_own(b"message", &[0x30, 0]), wrong);
+        assert_eq!(other.verify_sha256(b"message", &signature), wrong);
+        assert_eq!(key.public_key().verify_sha256(b"message", &[0x30, 0]), wrong);
     }
 
     #[test]

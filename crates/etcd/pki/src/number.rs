@@ -305,11 +305,11 @@ pub(crate) fn next_prime(from: &[u32], exponent: u32) -> (Number, u32) {
         let rests: Vec<u32> = primes.iter().map(|prime| remainder(&number, *prime)).collect();
         let rest = remainder(&number, exponent);
         // Limit the window so that the lowest limb cannot overflow.
-        let room = (u32::MAX - number[0]).min(1 << 16);
-        for step in (0..=room).step_by(2) {
+        let window_len = (u32::MAX - number[0]).min(1 << 16);
+        for step in (0..=window_len).step_by(2) {
             let divides = |(prime, rest): (&u32, &u32)| (rest + step).is_multiple_of(*prime);
-            let spoils = (u64::from(rest) + u64::from(step)) % u64::from(exponent) == 1;
-            if spoils || primes.iter().zip(&rests).any(divides) {
+            let exponent_divides = (u64::from(rest) + u64::from(step)) % u64::from(exponent) == 1;
+            if exponent_divides || primes.iter().zip(&rests).any(divides) {
                 continue;
             }
             tried += 1;

@@ -15,23 +15,23 @@ const SESSIONS_MAX: usize = 4_096;
 
 /// The connections of one listener, by number; numbers rise with time.
 #[derive(Debug)]
-pub struct Sessions<Who> {
+pub struct Sessions<Identity> {
     pub config: ServerConfig,
-    all: BTreeMap<u64, Session<Who>>,
+    all: BTreeMap<u64, Session<Identity>>,
     next: u64,
 }
 
 /// The handshake state of a connection.
 #[derive(Debug)]
-enum Session<Who> {
+enum Session<Identity> {
     /// The server has sent its hello.
     Greeted(Transcript),
-    Open(Who),
+    Open(Identity),
 }
 
-impl<Who> Sessions<Who> {
+impl<Identity> Sessions<Identity> {
     /// Session IDs start at `first`. A restarted listener must not reuse earlier IDs.
-    pub fn new(config: ServerConfig, first: u64) -> Sessions<Who> {
+    pub fn new(config: ServerConfig, first: u64) -> Sessions<Identity> {
         Sessions { config, all: BTreeMap::new(), next: first }
     }
 
@@ -61,11 +61,11 @@ impl<Who> Sessions<Who> {
     }
 
     /// Completes a handshake and records the client's identity.
-    pub fn open(&mut self, session: u64, who: Who) {
+    pub fn open(&mut self, session: u64, who: Identity) {
         self.keep(session, Session::Open(who));
     }
 
-    fn keep(&mut self, number: u64, session: Session<Who>) {
+    fn keep(&mut self, number: u64, session: Session<Identity>) {
         self.all.insert(number, session);
         if self.all.len() > SESSIONS_MAX {
             self.all.pop_first();
@@ -73,7 +73,7 @@ impl<Who> Sessions<Who> {
     }
 
     /// None for a session that is over, or not open yet.
-    pub fn who(&self, session: u64) -> Option<&Who> {
+    pub fn who(&self, session: u64) -> Option<&Identity> {
         match self.all.get(&session) {
             Some(Session::Open(who)) => Some(who),
             _ => None,

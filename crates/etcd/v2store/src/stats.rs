@@ -55,7 +55,7 @@ impl Stats {
 
     /// Increments `success` or `fail`. Errors with a code in `passed` count as successes, as in
     /// etcd.
-    pub(crate) fn judge<T>(
+    pub(crate) fn record<T>(
         &mut self,
         result: &Result<T, Error>,
         success: Stat,

@@ -62,7 +62,7 @@ impl Store {
     /// 100 when it does not exist, 104 when an ancestor is a file.
     pub fn get(&mut self, path: &str, recursive: bool, now_ns: i64) -> Result<Event, Error> {
         let found = self.look(path, recursive, now_ns);
-        self.stats.judge(&found, Stat::GetSuccess, Stat::GetFail, &[]);
+        self.stats.record(&found, Stat::GetSuccess, Stat::GetFail, &[]);
         found
     }
 

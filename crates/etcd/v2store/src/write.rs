@@ -35,7 +35,7 @@ impl Store {
         let path = path::clean(&format!("{path}{name}"));
         let draft = Draft { dir, value, expire_ns: ttl.expire_ns };
         let created = self.add_node(Action::Create, path, draft, false, now_ns);
-        self.stats.judge(&created, Stat::CreateSuccess, Stat::CreateFail, &[]);
+        self.stats.record(&created, Stat::CreateSuccess, Stat::CreateFail, &[]);
         Ok(self.commit(Arc::new(created?)))
     }
 
@@ -53,7 +53,7 @@ impl Store {
         now_ns: i64,
     ) -> Result<Arc<Event>, Error> {
         let set = self.set_node(path::clean(path), dir, value, ttl, now_ns);
-        self.stats.judge(&set, Stat::SetSuccess, Stat::SetFail, &[]);
+        self.stats.record(&set, Stat::SetSuccess, Stat::SetFail, &[]);
         Ok(self.commit(Arc::new(set?)))
     }
 
@@ -94,7 +94,7 @@ impl Store {
         };
         let updated = self.rewrite(Action::Update, &path, check, value, ttl, now_ns);
         let passed = [Code::RootReadOnly, Code::NotFile];
-        self.stats.judge(&updated, Stat::UpdateSuccess, Stat::UpdateFail, &passed);
+        self.stats.record(&updated, Stat::UpdateSuccess, Stat::UpdateFail, &passed);
         Ok(self.commit(Arc::new(updated?)))
     }
 
@@ -112,10 +112,10 @@ impl Store {
         now_ns: i64,
     ) -> Result<Arc<Event>, Error> {
         let path = path::clean(path);
-        let check = |node: &Node| not_comparable(node, &path, prev_value, prev_index);
+        let check = |node: &Node| compare_error(node, &path, prev_value, prev_index);
         let swapped = self.rewrite(Action::CompareAndSwap, &path, check, value, ttl, now_ns);
         let (success, fail) = (Stat::CompareAndSwapSuccess, Stat::CompareAndSwapFail);
-        self.stats.judge(&swapped, success, fail, &[Code::RootReadOnly]);
+        self.stats.record(&swapped, success, fail, &[Code::RootReadOnly]);
         Ok(self.commit(Arc::new(swapped?)))
     }
 
@@ -142,11 +142,11 @@ impl Store {
             };
             match refused {
                 Some(code) => Err(Error::new(code, path, self.current_index)),
-                None => Ok(self.farewell(Action::Delete, path, node, now_ns)),
+                None => Ok(self.removal_event(Action::Delete, path, node, now_ns)),
             }
         });
         let passed = [Code::RootReadOnly];
-        self.stats.judge(&deleted, Stat::DeleteSuccess, Stat::DeleteFail, &passed);
+        self.stats.record(&deleted, Stat::DeleteSuccess, Stat::DeleteFail, &passed);
         Ok(self.remove(deleted?))
     }
 
@@ -162,13 +162,13 @@ impl Store {
     ) -> Result<Arc<Event>, Error> {
         let path = path::clean(path);
         let deleted = self.find(&path).and_then(|node| {
-            match not_comparable(node, &path, prev_value, prev_index) {
+            match compare_error(node, &path, prev_value, prev_index) {
                 Some((code, cause)) => Err(Error::new(code, cause, self.current_index)),
-                None => Ok(self.farewell(Action::CompareAndDelete, path, node, now_ns)),
+                None => Ok(self.removal_event(Action::CompareAndDelete, path, node, now_ns)),
             }
         });
         let (success, fail) = (Stat::CompareAndDeleteSuccess, Stat::CompareAndDeleteFail);
-        self.stats.judge(&deleted, success, fail, &[Code::NotFile, Code::TestFailed]);
+        self.stats.record(&deleted, success, fail, &[Code::NotFile, Code::TestFailed]);
         Ok(self.remove(deleted?))
     }
 
@@ -186,7 +186,7 @@ impl Store {
                 self.ttl_keys.pop_first();
                 continue;
             };
-            let event = self.farewell(Action::Expire, path, node, now_ns);
+            let event = self.removal_event(Action::Expire, path, node, now_ns);
             self.stats.count(Stat::ExpireCount);
             self.remove(event);
         }
@@ -234,12 +234,12 @@ impl Store {
         let mut event = Event::new(action, path, index, index);
         node.describe(&mut event, now_ns);
         event.prev_node = prev_node;
-        self.plant(&event.node.key, node, index);
+        self.insert_node(&event.node.key, node, index);
         Ok(event)
     }
 
     /// Puts a node into the tree, with the directories above it that are missing.
-    fn plant(&mut self, path: &str, node: Node, index: u64) {
+    fn insert_node(&mut self, path: &str, node: Node, index: u64) {
         if let Some(expire_ns) = node.expire_ns {
             self.ttl_keys.insert((expire_ns, index, path.to_owned()));
         }
@@ -291,7 +291,7 @@ impl Store {
     }
 
     /// The event for removing a node.
-    fn farewell(&self, action: Action, path: String, node: &Node, now_ns: i64) -> Event {
+    fn removal_event(&self, action: Action, path: String, node: &Node, now_ns: i64) -> Event {
         let prev_node = Some(node.repr(&path, false, now_ns));
         let mut event = Event::new(action, path, self.current_index + 1, node.created_index);
         event.node.dir = node.is_dir();
@@ -346,7 +346,7 @@ impl Store {
 }
 
 /// Why a node cannot be swapped or deleted by comparison.
-fn not_comparable(
+fn compare_error(
     node: &Node,
     path: &str,
     prev_value: &str,

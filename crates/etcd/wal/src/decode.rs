@@ -156,7 +156,7 @@ impl Reader<'_> {
                 Frame::End if sector_rest(file, at).iter().all(|byte| *byte == 0) => {
                     return Ok(false);
                 }
-                Frame::Cut if !goes_on(&file[at..]) && !self.is_whole(&file[at..]) => {
+                Frame::Cut if !valid_records_follow(&file[at..]) && !self.is_whole(&file[at..]) => {
                     return Ok(true);
                 }
                 // A torn write cannot look like this.
@@ -319,7 +319,7 @@ fn sector_rest(file: &[u8], at: usize) -> &[u8] {
 /// Whether valid records follow a frame that claims to extend past the file, which means that its
 /// length is corrupt. Looks for two consecutive records whose checksums chain. Returns false if a
 /// sector is all zero: a torn write can leave intact records after an unwritten sector.
-fn goes_on(rest: &[u8]) -> bool {
+fn valid_records_follow(rest: &[u8]) -> bool {
     // Bound the work. Real records do not overlap, so only crafted input makes the scan read
     // several times the file's size.
     let left = std::cell::Cell::new(rest.len().saturating_mul(4));

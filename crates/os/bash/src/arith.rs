@@ -10,7 +10,7 @@ pub(crate) trait Variables {
 pub(crate) const ERROR_TOKEN: &str = "error token is";
 
 /// Prefixes the command's name to an error, if the error is in the expression itself.
-pub(crate) fn told_by(command: &str, error: String) -> String {
+pub(crate) fn with_command_prefix(command: &str, error: String) -> String {
     if error.contains(ERROR_TOKEN) { format!("{command}: {error}") } else { error }
 }
 

@@ -39,7 +39,7 @@ const OF_ETCD: [&str; 3] = ["etcd", "etcdctl", "etcdutl"];
 const START_US: u64 = 500;
 
 /// Exit status for a command that is not found.
-const NOT_THERE: i32 = 127;
+const STATUS_NOT_FOUND: i32 = 127;
 
 /// The name without a leading `/usr/bin/` or `/bin/`.
 fn base(name: &str) -> &str {
@@ -47,10 +47,10 @@ fn base(name: &str) -> &str {
 }
 
 /// Builtins that are programs, too.
-const TWINS: [&str; 8] = ["[", "echo", "false", "kill", "printf", "pwd", "test", "true"];
+const BUILTIN_PROGRAMS: [&str; 8] = ["[", "echo", "false", "kill", "printf", "pwd", "test", "true"];
 
 /// The result of resolving a command name.
-enum Meant {
+enum Resolved {
     Tool(Program, Release),
     /// A path to a file, which may not exist.
     File(String),
@@ -75,15 +75,16 @@ impl Commands {
 
     /// Some builtins have programs of the same name beside them, as on real machines.
     fn has(&self, name: &str) -> bool {
-        self.find(name).is_some() || self.usual.contains(&name) || TWINS.contains(&name)
+        self.find(name).is_some() || self.usual.contains(&name) || BUILTIN_PROGRAMS.contains(&name)
     }
 
-    fn meant(&self, process: &Process) -> Meant {
+    fn meant(&self, process: &Process) -> Resolved {
         let name = &*process.name();
         let file = match name.contains('/') {
             // A file at that path takes precedence over the preinstalled program.
             true => Some(name.to_string()).filter(|_| {
-                let is_usual = self.find(base(name)).is_some() || TWINS.contains(&base(name));
+                let is_usual =
+                    self.find(base(name)).is_some() || BUILTIN_PROGRAMS.contains(&base(name));
                 !is_usual || process.files().node(&process.path(name)).is_ok()
             }),
             false => in_path(&*process.kernel, &process.search_path(), name, |_| self.has(name)),
@@ -95,16 +96,16 @@ impl Commands {
             Some((code, program.release))
         });
         match (program, self.find(base(name)), file) {
-            (Some((program, release)), ..) => Meant::Tool(program, release),
-            (None, Some(program), None) => Meant::Tool(program, self.profile.release()),
-            (None, _, None) if self.is_absent(base(name)) => Meant::Absent,
+            (Some((program, release)), ..) => Resolved::Tool(program, release),
+            (None, Some(program), None) => Resolved::Tool(program, self.profile.release()),
+            (None, _, None) if self.is_absent(base(name)) => Resolved::Absent,
             (None, _, Some(file)) if !name.contains('/') || !self.is_absent(base(name)) => {
-                Meant::File(file)
+                Resolved::File(file)
             }
-            (None, _, Some(_)) => Meant::Absent,
+            (None, _, Some(_)) => Resolved::Absent,
             // As in `env echo x` or `/bin/true`.
-            (None, _, None) if builtins::find(base(name)).is_some() => Meant::Builtin,
-            _ => Meant::Nothing,
+            (None, _, None) if builtins::find(base(name)).is_some() => Resolved::Builtin,
+            _ => Resolved::Nothing,
         }
     }
 }
@@ -117,13 +118,13 @@ fn in_path(
     name: &str,
     is_usual: impl Fn(&str) -> bool,
 ) -> Option<String> {
-    for folder in path.split(':').filter(|folder| folder.starts_with('/')) {
-        let file = format!("{}/{name}", folder.trim_end_matches('/'));
+    for directory in path.split(':').filter(|directory| directory.starts_with('/')) {
+        let file = format!("{}/{name}", directory.trim_end_matches('/'));
         let node = kernel.files().node(&path::normal(b"/", &file));
         if node.is_ok_and(|node| can_run(&node, kernel.user())) {
             return Some(file);
         }
-        if ["/usr/bin", "/bin"].contains(&folder) && is_usual(name) {
+        if ["/usr/bin", "/bin"].contains(&directory) && is_usual(name) {
             return None;
         }
     }
@@ -141,9 +142,9 @@ impl Programs for Commands {
 
     fn startable(&self, process: &Process) -> Result<(), NotStarted> {
         match self.meant(process) {
-            Meant::Tool(..) | Meant::Builtin | Meant::Absent => Ok(()),
-            Meant::Nothing => Err(NotStarted::NotInPath),
-            Meant::File(name) => match process.files().node(&process.path(name)) {
+            Resolved::Tool(..) | Resolved::Builtin | Resolved::Absent => Ok(()),
+            Resolved::Nothing => Err(NotStarted::NotInPath),
+            Resolved::File(name) => match process.files().node(&process.path(name)) {
                 Ok(node) if can_run(&node, process.kernel.user()) => Ok(()),
                 Ok(_) => Err(NotStarted::Path(DENIED)),
                 Err(error) => Err(NotStarted::Path(error)),
@@ -154,21 +155,21 @@ impl Programs for Commands {
     fn run(&self, process: Process) -> LocalFuture<'static, i32> {
         let name = process.name().into_owned();
         match self.meant(&process) {
-            Meant::Tool(program, release) => {
+            Resolved::Tool(program, release) => {
                 let kernel = match process.kernel.release() == release {
                     true => process.kernel.clone(),
                     false => process.kernel.as_release(release),
                 };
                 Box::pin(start(Process { kernel, ..process }, program, self.ended.clone()))
             }
-            Meant::Absent => {
-                Box::pin(refuse(process, format!("{name}: not in this lab\n"), NOT_THERE))
+            Resolved::Absent => {
+                Box::pin(refuse(process, format!("{name}: not in this lab\n"), STATUS_NOT_FOUND))
             }
-            Meant::File(path) => Box::pin(file(process, path)),
-            Meant::Builtin => Box::pin(builtin(process)),
-            Meant::Nothing => {
+            Resolved::File(path) => Box::pin(file(process, path)),
+            Resolved::Builtin => Box::pin(builtin(process)),
+            Resolved::Nothing => {
                 let text = format!("bash: {name}: command not found\n");
-                Box::pin(refuse(process, text, NOT_THERE))
+                Box::pin(refuse(process, text, STATUS_NOT_FOUND))
             }
         }
     }
@@ -211,7 +212,7 @@ async fn file(process: Process, name: String) -> i32 {
             return sh::script(&process, &name, &args, &text).await;
         }
         Ok(_) => (IS_DIRECTORY, 126),
-        Err(error) => (error, NOT_THERE),
+        Err(error) => (error, STATUS_NOT_FOUND),
     };
     refuse(process, format!("bash: {name}: {error}\n"), status).await
 }

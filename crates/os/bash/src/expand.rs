@@ -80,12 +80,14 @@ impl Shell {
 
     async fn glob(&self, pattern: &str) -> Vec<String> {
         let plain = pattern.find(['*', '?', '[']).map_or(pattern, |at| &pattern[..at]);
-        let folder = plain.rfind('/').map_or("", |at| &plain[..at]);
-        let folder = uncarry(if folder.is_empty() { plain } else { folder });
-        self.kernel.fetch_data_dirs(&[path::normal(&self.cwd, folder)]).await;
-        let wish =
-            glob::Wish { hidden: self.switches.has(DOTGLOB), fold: self.switches.has(NOCASEGLOB) };
-        glob::expand(self.kernel.files(), &self.cwd, pattern, wish)
+        let directory = plain.rfind('/').map_or("", |at| &plain[..at]);
+        let directory = uncarry(if directory.is_empty() { plain } else { directory });
+        self.kernel.fetch_data_dirs(&[path::normal(&self.cwd, directory)]).await;
+        let settings = glob::Settings {
+            hidden: self.switches.has(DOTGLOB),
+            fold: self.switches.has(NOCASEGLOB),
+        };
+        glob::expand(self.kernel.files(), &self.cwd, pattern, settings)
     }
 
     /// A word as one string, as in assignments and redirections.
@@ -227,7 +229,7 @@ impl Shell {
         };
         let number = FIRST_PROCESS.saturating_sub(self.opened.len() as u32);
         self.opened.push((number, own));
-        self.last_background = Some(interp::spawn_free(self.subshell(), list, io));
+        self.last_background = Some(interp::spawn_detached(self.subshell(), list, io));
         format!("/dev/fd/{number}")
     }
 
@@ -252,7 +254,7 @@ impl Shell {
             Err(error) => {
                 let is_fatal = error.ends_with(UNBOUND);
                 let error = match command {
-                    Some(command) => arith::told_by(command, error),
+                    Some(command) => arith::with_command_prefix(command, error),
                     None => error,
                 };
                 self.complain(io, error).await;

@@ -4,7 +4,7 @@ use posix::{Files, carry, path, pattern, uncarry};
 
 /// The `shopt` options that affect globbing.
 #[derive(Clone, Copy)]
-pub(crate) struct Wish {
+pub(crate) struct Settings {
     /// Names that begin with a dot are found too.
     pub(crate) hidden: bool,
     /// Ignore case.
@@ -12,8 +12,13 @@ pub(crate) struct Wish {
 }
 
 /// The names that match; none if nothing does.
-pub(crate) fn expand(files: &dyn Files, cwd: &[u8], pattern: &str, wish: Wish) -> Vec<String> {
-    let fits = |part: &str, name: &str| match wish.fold {
+pub(crate) fn expand(
+    files: &dyn Files,
+    cwd: &[u8],
+    pattern: &str,
+    settings: Settings,
+) -> Vec<String> {
+    let fits = |part: &str, name: &str| match settings.fold {
         true => pattern::matches(&part.to_lowercase(), &name.to_lowercase()),
         false => pattern::matches(part, name),
     };
@@ -37,7 +42,7 @@ pub(crate) fn expand(files: &dyn Files, cwd: &[u8], pattern: &str, wish: Wish) -
             }
             for name in files.list(&dir) {
                 let name = carry(&name);
-                let hidden = name.starts_with('.') && !wish.hidden && !part.starts_with('.');
+                let hidden = name.starts_with('.') && !settings.hidden && !part.starts_with('.');
                 if hidden || !fits(part, &name) {
                     continue;
                 }

@@ -80,7 +80,7 @@ pub(crate) fn spawn_list(shell: Shell, list: Rc<List>, io: Io) -> Child {
 }
 
 /// Runs a list concurrently without waiting for it. Returns its pid.
-pub(crate) fn spawn_free(shell: Shell, list: Rc<List>, io: Io) -> u32 {
+pub(crate) fn spawn_detached(shell: Shell, list: Rc<List>, io: Io) -> u32 {
     let pid = shell.proc.pid;
     spawn(shell, Work::List(list), io, Job::new(0, pid, String::new()));
     pid
@@ -174,7 +174,7 @@ impl Shell {
         }
         self.status = status;
         if self.proc.next_trapped().is_some() {
-            Box::pin(self.heed(io)).await?;
+            Box::pin(self.run_pending_traps(io)).await?;
         }
         Ok(status)
     }
@@ -287,12 +287,12 @@ impl Shell {
     /// trap to run.
     async fn waits(&self, program: impl Future<Output = End>) -> End {
         let (mut program, mut signal) = (pin!(program), pin!(self.proc.until_trapped()));
-        let has_last_words = self.traps.contains_key(&crate::traps::EXIT);
+        let has_exit_trap = self.traps.contains_key(&crate::traps::EXIT);
         std::future::poll_fn(|cx| {
             if let Poll::Ready(end) = program.as_mut().poll(cx) {
                 return Poll::Ready(end);
             }
-            let number = match has_last_words && signal.as_mut().poll(cx).is_ready() {
+            let number = match has_exit_trap && signal.as_mut().poll(cx).is_ready() {
                 true => self.proc.next_trapped(),
                 false => None,
             };

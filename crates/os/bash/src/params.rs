@@ -204,7 +204,7 @@ impl Shell {
                             Some(length) => Some(self.number(length, io).await?),
                             None => None,
                         };
-                        let Some(values) = self.some_of(&name, values, offset, length) else {
+                        let Some(values) = self.slice_list(&name, values, offset, length) else {
                             let text = format!("{}: substring expression < 0", length.unwrap_or(0));
                             self.complain(io, text).await;
                             return Err(Flow::Abort(1));
@@ -243,7 +243,7 @@ impl Shell {
     }
 
     /// `${@:1:2}` and `${name[@]:1:2}`: by number, so that holes of an array do not count.
-    fn some_of(
+    fn slice_list(
         &self,
         name: &str,
         values: Vec<String>,

@@ -78,7 +78,7 @@ pub struct Shell {
     /// The options of `set` and `shopt`.
     pub(crate) switches: Switches,
     /// The options at startup.
-    at_first: Switches,
+    initial_switches: Switches,
     /// How it reads its commands, as `$-` ends: `c` for `-c`.
     pub(crate) how: &'static str,
     /// The exit status after a fatal error.
@@ -180,7 +180,7 @@ impl Shell {
             ended: BTreeMap::new(),
             depth: 0,
             switches: Switches::default(),
-            at_first: Switches::default(),
+            initial_switches: Switches::default(),
             how: "",
             fatal_status: 1,
             asked: false,
@@ -289,7 +289,7 @@ impl Shell {
     pub fn at_prompt(mut self, is_terminal: bool) -> Shell {
         self.switches.turn(EXPAND_ALIASES, true);
         self.switches.turn(HISTEXPAND, is_terminal);
-        self.at_first = self.switches;
+        self.initial_switches = self.switches;
         self
     }
 
@@ -337,7 +337,7 @@ impl Shell {
     pub fn end_line(&mut self, run: Run) -> i32 {
         if matches!(run, Err(Flow::Exit(_))) {
             // Reset options and traps, as a new shell would.
-            self.switches = self.at_first;
+            self.switches = self.initial_switches;
             let traps: Vec<i32> = self.traps.keys().copied().collect();
             traps.into_iter().for_each(|number| self.set_trap(number, None));
         }

@@ -56,9 +56,9 @@ impl Shell {
         if (1..DEBUG).contains(&number) {
             self.proc.trap(number, how);
         }
-        let last_words = self.traps.contains_key(&EXIT).then_some(Trap::Heard);
+        let exit_trap = self.traps.contains_key(&EXIT).then_some(Trap::Heard);
         for number in FATAL.into_iter().filter(|number| !self.traps.contains_key(number)) {
-            self.proc.trap(number, last_words);
+            self.proc.trap(number, exit_trap);
         }
     }
 
@@ -78,7 +78,7 @@ impl Shell {
     }
 
     /// Runs the traps of pending signals.
-    pub(crate) async fn heed(&mut self, io: &Io) -> Result<(), Flow> {
+    pub(crate) async fn run_pending_traps(&mut self, io: &Io) -> Result<(), Flow> {
         while let Some(number) = self.proc.take_trapped() {
             match self.traps.contains_key(&number) {
                 true => self.run_trap(number, io).await?,

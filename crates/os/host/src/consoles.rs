@@ -8,7 +8,7 @@ use bash::Shell;
 use machine::{Machine, Visit};
 use posix::{Account, ByteString, Group, Io, Process, USUAL_PATH, User, account, path};
 
-use crate::heard::Heard;
+use crate::activity::ActivityLog;
 use crate::listeners::Listeners;
 use crate::session::{self, Console};
 
@@ -17,7 +17,7 @@ pub(crate) const FIRST_LOGIN: u16 = 100;
 
 pub(crate) struct Consoles {
     machine: Machine,
-    pub(crate) heard: Rc<Heard>,
+    pub(crate) heard: Rc<ActivityLog>,
     /// Whether the consoles are interactive terminals.
     pub(crate) is_terminal: bool,
     /// Exported variables in addition to HOME, PATH, USER and so on.
@@ -43,7 +43,7 @@ pub(crate) fn usual_env(name: &str, account: &Account) -> BTreeMap<String, ByteS
 impl Consoles {
     pub(crate) fn new(
         machine: Machine,
-        heard: Rc<Heard>,
+        heard: Rc<ActivityLog>,
         is_terminal: bool,
         env: BTreeMap<String, String>,
     ) -> Consoles {

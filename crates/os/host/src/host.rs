@@ -9,10 +9,10 @@ use machine::Machine;
 use posix::{ByteString, Jq, Program, User, path};
 use proto::Profile;
 
+use crate::activity::ActivityLog;
 use crate::complete::{State, complete};
 use crate::consoles::{self, Consoles};
-use crate::heard::Heard;
-use crate::judging::{self, HostFiles};
+use crate::goal_checks::{self, HostFiles};
 use crate::login;
 use crate::session::Console;
 
@@ -31,7 +31,7 @@ pub struct Host {
 
 impl Host {
     pub fn new(options: HostOptions) -> Host {
-        let heard = Rc::new(Heard::default());
+        let heard = Rc::new(ActivityLog::default());
         let machine = machine(&options, &heard);
         let env = options.env.clone();
         let consoles = Consoles::new(machine.clone(), heard, options.terminal, env);
@@ -39,9 +39,9 @@ impl Host {
         consoles.own(0, Some(&options.cwd));
         // The machine owns the login handler, so the handler needs a weak reference to avoid a
         // cycle.
-        let doors = Rc::downgrade(&consoles);
+        let weak_consoles = Rc::downgrade(&consoles);
         machine.set_doorkeeper(Box::new(move |visit| {
-            if let Some(consoles) = doors.upgrade() {
+            if let Some(consoles) = weak_consoles.upgrade() {
                 login::visited(&consoles, visit);
             }
         }));
@@ -202,9 +202,9 @@ impl actor::Console for Host {
                 let first = self.first();
                 let (env, heard) = (&first.env.borrow(), &self.consoles.heard);
                 let files = HostFiles { kernel: &*self.machine.kernel(), heard, env };
-                return judging::judge(&files, &step, situation.as_deref());
+                return goal_checks::judge(&files, &step, situation.as_deref());
             }
-            Ask::Drill(ask) => return judging::drill(&ask),
+            Ask::Drill(ask) => return goal_checks::drill(&ask),
             Ask::Kubernetes(question) => return Answer::Kubernetes(self.ask_kubernetes(&question)),
         };
         let console = self.consoles.get(console).unwrap_or_else(|| self.first());
@@ -236,7 +236,7 @@ fn find_with_kubernetes(name: &str, profile: Profile) -> Option<Program> {
 }
 
 /// A machine with this shell and these tools.
-pub(crate) fn machine(options: &HostOptions, heard: &Rc<Heard>) -> Machine {
+pub(crate) fn machine(options: &HostOptions, heard: &Rc<ActivityLog>) -> Machine {
     let ears = heard.clone();
     let commands = Commands {
         profile: options.profile,

@@ -12,11 +12,11 @@
 //! entry arrives whole, so an incomplete one is an error (`unexpected EOF while looking for
 //! matching`).
 
+mod activity;
 mod complete;
 mod consoles;
-mod heard;
+mod goal_checks;
 mod host;
-mod judging;
 mod listeners;
 mod login;
 mod names;

@@ -5,18 +5,18 @@ use std::rc::Rc;
 use frame::Micros;
 use machine::{Audience, Traffic};
 
-use crate::heard::Heard;
-use crate::teach::Teacher;
+use crate::activity::ActivityLog;
+use crate::teach::Tips;
 
-/// Each console has its own `Teacher`. `Heard` is shared by the whole machine.
+/// Each console has its own `Tips`. `ActivityLog` is shared by the whole machine.
 pub(crate) struct Listeners {
-    pub(crate) teacher: Teacher,
-    heard: Rc<Heard>,
+    pub(crate) teacher: Tips,
+    heard: Rc<ActivityLog>,
 }
 
 impl Listeners {
-    pub(crate) fn new(heard: Rc<Heard>) -> Listeners {
-        Listeners { teacher: Teacher::default(), heard }
+    pub(crate) fn new(heard: Rc<ActivityLog>) -> Listeners {
+        Listeners { teacher: Tips::default(), heard }
     }
 }
 

@@ -199,7 +199,7 @@ pub(crate) async fn terminal(mut shell: Shell, console: Rc<Console>) {
             return visit.end(Ok(Bytes::copy_from_slice(&[code as u8])));
         }
         if !machine.keyboard().holds(exec) {
-            let hint = console.listeners.teacher.thought();
+            let hint = console.listeners.teacher.pending_tip();
             hint.into_iter().for_each(|text| machine.output(HostOutput::Hint { exec, text }));
             machine.output(HostOutput::Done { exec, code });
         }
@@ -224,7 +224,7 @@ async fn command(
     line: String,
     mut last: bool,
 ) -> Result<List, i32> {
-    let line = recalled(shell, io, line).await?;
+    let line = expand_history(shell, io, line).await?;
     let mut text = line + "\n";
     loop {
         console.listeners.teacher.reads(&text);
@@ -301,7 +301,7 @@ async fn ended(shell: &Shell, io: &Io, text: &str, wanted: &Wanted) -> Result<Li
 }
 
 /// Performs history expansion (`!!` and so on) and echoes the expanded line.
-async fn recalled(shell: &Shell, io: &Io, line: String) -> Result<String, i32> {
+async fn expand_history(shell: &Shell, io: &Io, line: String) -> Result<String, i32> {
     match shell.recall(&line) {
         Ok(None) => Ok(line),
         Ok(Some(line)) => {

@@ -6,17 +6,17 @@ use host::{Host, HostOptions};
 
 /// A terminal and its output log: `1:text` is output of exec 1, `1=0` its exit status, `1...` an
 /// incomplete command, and `2>1` means that exec 1 consumed line 2.
-struct Desk {
+struct Terminal {
     host: Host,
     now: u64,
     exec: u64,
     log: Vec<String>,
 }
 
-impl Desk {
-    fn new() -> Desk {
+impl Terminal {
+    fn new() -> Terminal {
         let options = HostOptions { terminal: true, ..HostOptions::default() };
-        Desk { host: Host::new(options), now: 0, exec: 0, log: Vec::new() }
+        Terminal { host: Host::new(options), now: 0, exec: 0, log: Vec::new() }
     }
 
     fn turn(&mut self, inputs: Vec<HostInput>) {
@@ -38,12 +38,12 @@ impl Desk {
     }
 
     /// Sends an input and runs for ten seconds.
-    fn input(&mut self, input: HostInput) -> &mut Desk {
+    fn input(&mut self, input: HostInput) -> &mut Terminal {
         self.turn(vec![input]);
         self.run(10_000_000)
     }
 
-    fn run(&mut self, us: u64) -> &mut Desk {
+    fn run(&mut self, us: u64) -> &mut Terminal {
         let until = self.now + us;
         while let Some(wake) = self.host.next_wake().filter(|wake| *wake <= until) {
             self.now = wake;
@@ -53,7 +53,7 @@ impl Desk {
         self
     }
 
-    fn enter(&mut self, line: &str) -> &mut Desk {
+    fn enter(&mut self, line: &str) -> &mut Terminal {
         self.exec += 1;
         let exec = self.exec;
         self.input(HostInput::Exec { exec, line: line.into() })
@@ -67,15 +67,15 @@ impl Desk {
 
 /// Enters the lines one by one (`^C` and `^D` are keys) and compares the whole log.
 fn check(name: &str, lines: &[&str], expected: &str) {
-    let mut desk = Desk::new();
+    let mut term = Terminal::new();
     for line in lines {
         match *line {
-            "^C" => drop(desk.input(HostInput::Interrupt)),
-            "^D" => drop(desk.input(HostInput::EndOfInput)),
-            line => drop(desk.enter(line)),
+            "^C" => drop(term.input(HostInput::Interrupt)),
+            "^D" => drop(term.input(HostInput::EndOfInput)),
+            line => drop(term.enter(line)),
         }
     }
-    assert_eq!(desk.took(), expected, "{name}");
+    assert_eq!(term.took(), expected, "{name}");
 }
 
 #[test]
@@ -151,13 +151,13 @@ fn background_jobs_read_end_of_file_and_leave_the_lines_alone() {
 
 #[test]
 fn unread_type_ahead_becomes_commands() {
-    let mut desk = Desk::new();
-    desk.exec = 3;
+    let mut term = Terminal::new();
+    term.exec = 3;
     let exec = |exec, line: &str| HostInput::Exec { exec, line: line.into() };
-    desk.turn(vec![exec(1, "sleep 1"), exec(2, "echo b"), exec(3, "read x"), exec(4, "y")]);
-    assert!(desk.host.is_busy());
-    assert_eq!(desk.run(5_000_000).took(), "1=0 2:b| 2=0 4>3 3=0");
-    assert!(!desk.host.is_busy());
+    term.turn(vec![exec(1, "sleep 1"), exec(2, "echo b"), exec(3, "read x"), exec(4, "y")]);
+    assert!(term.host.is_busy());
+    assert_eq!(term.run(5_000_000).took(), "1=0 2:b| 2=0 4>3 3=0");
+    assert!(!term.host.is_busy());
 }
 
 #[test]
@@ -271,23 +271,23 @@ fn history_is_listed_and_expanded() {
 
 #[test]
 fn the_editor_opens_a_file_and_writes_what_was_saved() {
-    let mut desk = Desk::new();
+    let mut term = Terminal::new();
     let saved = |edit, text: &str| HostInput::Edited { edit, text: Some(text.to_string().into()) };
-    desk.enter("vi new.txt");
-    assert_eq!(desk.took(), "1 edits 1 /root/new.txt \"\"");
-    assert!(desk.host.is_busy());
-    assert_eq!(desk.input(saved(1, "one\n")).took(), "1=0");
-    desk.enter("nano +3 new.txt; cat new.txt");
-    assert_eq!(desk.took(), "2 edits 2 /root/new.txt \"one|\"".replace('|', "\\n"));
+    term.enter("vi new.txt");
+    assert_eq!(term.took(), "1 edits 1 /root/new.txt \"\"");
+    assert!(term.host.is_busy());
+    assert_eq!(term.input(saved(1, "one\n")).took(), "1=0");
+    term.enter("nano +3 new.txt; cat new.txt");
+    assert_eq!(term.took(), "2 edits 2 /root/new.txt \"one|\"".replace('|', "\\n"));
     let closed = HostInput::Edited { edit: 2, text: None };
-    assert_eq!(desk.input(closed).took(), "2:one| 2=0");
-    desk.enter("vim new.txt");
-    desk.took();
-    assert_eq!(desk.input(HostInput::Interrupt).took(), "3=130");
-    assert_eq!(desk.input(saved(3, "late")).took(), "");
-    desk.enter("cat new.txt; mkdir d; vi d; printf '\\0' > z; vi z; vi no/file; vi");
+    assert_eq!(term.input(closed).took(), "2:one| 2=0");
+    term.enter("vim new.txt");
+    term.took();
+    assert_eq!(term.input(HostInput::Interrupt).took(), "3=130");
+    assert_eq!(term.input(saved(3, "late")).took(), "");
+    term.enter("cat new.txt; mkdir d; vi d; printf '\\0' > z; vi z; vi no/file; vi");
     assert_eq!(
-        desk.took(),
+        term.took(),
         "4:one| 4:vi: d: Is a directory| 4:vi: z: not a text file| 4:vi: no/file: No such file or \
          directory| 4:vi: which file? Name one| 4=1"
     );
@@ -304,29 +304,29 @@ fn the_editor_opens_a_file_and_writes_what_was_saved() {
 
 #[test]
 fn watch_shows_an_output_again_when_it_differs() {
-    let mut desk = Desk::new();
-    desk.enter("echo a > f; (sleep 5.2; echo b > f) & watch -n1 cat f; echo $?");
+    let mut term = Terminal::new();
+    term.enter("echo a > f; (sleep 5.2; echo b > f) & watch -n1 cat f; echo $?");
     assert_eq!(
-        desk.took(),
+        term.took(),
         "1:Every 1.0s: cat f                               client: Thu Jan  1 00:00:00 1970||a| \
          1:Every 1.0s: cat f                               client: Thu Jan  1 00:00:06 1970||b|"
     );
-    assert!(desk.host.is_busy());
-    assert_eq!(desk.input(HostInput::Interrupt).took(), "1:0| 1=0");
+    assert!(term.host.is_busy());
+    assert_eq!(term.input(HostInput::Interrupt).took(), "1:0| 1=0");
 }
 
 #[test]
 fn tail_follows_a_file_until_ctrl_c() {
-    let mut desk = Desk::new();
-    desk.enter("echo a > f; (sleep 3; echo b >> f) & tail -f f");
-    assert_eq!(desk.took(), "1:a| 1:b|");
-    assert_eq!(desk.input(HostInput::Interrupt).took(), "1=130");
+    let mut term = Terminal::new();
+    term.enter("echo a > f; (sleep 3; echo b >> f) & tail -f f");
+    assert_eq!(term.took(), "1:a| 1:b|");
+    assert_eq!(term.input(HostInput::Interrupt).took(), "1=130");
 }
 
 #[test]
 fn a_long_here_document_is_not_reparsed_for_every_line() {
-    let mut desk = Desk::new();
+    let mut term = Terminal::new();
     let body = "some line of text that is long enough to matter\n".repeat(20_000);
-    desk.enter(&format!("wc -l <<'E'\n{body}E"));
-    assert_eq!(desk.took(), "1:20000| 1=0");
+    term.enter(&format!("wc -l <<'E'\n{body}E"));
+    assert_eq!(term.took(), "1:20000| 1=0");
 }

@@ -35,7 +35,7 @@ impl<'a> HasLut<'a, Jq> for Data<'a> {
 
 /// The limit that a program exceeded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Spent {
+pub(crate) enum LimitExceeded {
     Steps,
     Depth,
 }
@@ -44,7 +44,7 @@ pub(crate) enum Spent {
 pub(crate) struct Run {
     steps: Cell<u32>,
     stack: usize,
-    pub(crate) spent: Cell<Option<Spent>>,
+    pub(crate) spent: Cell<Option<LimitExceeded>>,
     pub(crate) err: RefCell<String>,
     pub(crate) now_s: f64,
     pub(crate) env: Val,
@@ -75,9 +75,9 @@ impl Run {
     fn step<'a>(&self, value: &Val) -> Result<(), Exn<'a, Val>> {
         self.steps.set(self.steps.get().saturating_add(1).saturating_add(weight(value)));
         let spent = if self.steps.get() >= STEPS_MAX {
-            Spent::Steps
+            LimitExceeded::Steps
         } else if self.stack.abs_diff(stack()) > STACK_BYTES_MAX {
-            Spent::Depth
+            LimitExceeded::Depth
         } else {
             return Ok(());
         };

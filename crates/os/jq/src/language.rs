@@ -9,7 +9,7 @@ use jaq_core::load::{Arena, File, Lexer, Loader, parse};
 use jaq_core::{Compiler, Ctx, Filter, Vars};
 use jaq_json::Val;
 
-use crate::funs::{Data, Jq, Run, Spent, funs};
+use crate::funs::{Data, Jq, LimitExceeded, Run, funs};
 use crate::print::print;
 use crate::steps::Steps;
 use crate::{Answer, OUT_BYTES_MAX, Options, PROGRAM_BYTES_MAX, Request, read};
@@ -281,8 +281,8 @@ enum End {
 fn halted(run: &Run, status: i32) -> i32 {
     match run.spent.get() {
         None => return status & 0xff,
-        Some(Spent::Steps) => run.say("jq: error: the program takes too many steps\n"),
-        Some(Spent::Depth) => run.say("jq: error: the program nests too deeply\n"),
+        Some(LimitExceeded::Steps) => run.say("jq: error: the program takes too many steps\n"),
+        Some(LimitExceeded::Depth) => run.say("jq: error: the program nests too deeply\n"),
     }
     5
 }

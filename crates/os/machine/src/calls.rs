@@ -44,7 +44,7 @@ impl Calls {
         self.last.get()
     }
 
-    pub(crate) fn go_on_from(&self, before: &Calls) {
+    pub(crate) fn continue_ids_from(&self, before: &Calls) {
         self.last.set(before.last.get());
         self.last_edit.set(before.last_edit.get());
     }
@@ -93,7 +93,7 @@ impl Sockets for Machine {
     fn open(&self, address: &str, method: &str, metadata: Metadata) -> Box<dyn Stream> {
         let call = self.parts.calls.number();
         let state = Rc::new(StreamState {
-            audience: self.desk.audience.clone(),
+            audience: self.console_state.audience.clone(),
             messages: RefCell::default(),
             end: RefCell::default(),
             wakers: RefCell::default(),
@@ -116,7 +116,7 @@ impl Sockets for Machine {
 }
 
 impl Machine {
-    fn tell(&self, call: u64, state: &StreamState, heard: Traffic<'_>) {
+    fn notify_observers(&self, call: u64, state: &StreamState, heard: Traffic<'_>) {
         state.audience.stream(self.clock().now_us(), call, heard);
     }
 
@@ -124,7 +124,7 @@ impl Machine {
     pub(crate) fn stream_message(&self, call: u64, message: Bytes) {
         let state = self.parts.calls.streams.borrow().get(&call).cloned();
         if let Some(state) = state {
-            self.tell(call, &state, Traffic::Received(&message));
+            self.notify_observers(call, &state, Traffic::Received(&message));
             state.messages.borrow_mut().push_back(message);
             state.wake();
         }
@@ -140,7 +140,7 @@ impl Machine {
         }
         let state = self.parts.calls.streams.borrow_mut().remove(&call);
         if let Some(state) = state {
-            self.tell(call, &state, Traffic::Closed);
+            self.notify_observers(call, &state, Traffic::Closed);
             state.end.replace(Some(result));
             state.wake();
         }
@@ -191,7 +191,7 @@ impl OpenStream {
 impl Stream for OpenStream {
     fn send(&self, message: Bytes) {
         if !self.ended() && !self.closed.get() {
-            self.machine.tell(self.call, &self.state, Traffic::Sent(&message));
+            self.machine.notify_observers(self.call, &self.state, Traffic::Sent(&message));
             self.machine.output(HostOutput::Message { call: self.call, message });
         }
     }
@@ -223,7 +223,7 @@ impl Drop for OpenStream {
     fn drop(&mut self) {
         self.machine.parts.calls.owners.borrow_mut().remove(&self.call);
         let open = self.machine.parts.calls.streams.borrow_mut().remove(&self.call);
-        self.machine.tell(self.call, &self.state, Traffic::Closed);
+        self.machine.notify_observers(self.call, &self.state, Traffic::Closed);
         if open.is_some() {
             self.machine.output(HostOutput::CancelCall { call: self.call });
         }

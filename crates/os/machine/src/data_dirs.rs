@@ -34,10 +34,10 @@ pub(crate) struct DirCopies {
 /// Interval between attempts to take a lock.
 const LOCK_POLL_US: u64 = 50_000;
 /// Mode of a data directory and its subdirectories: owner only.
-const FOLDER_MODE: u32 = 0o700;
+const DIR_MODE: u32 = 0o700;
 const MEMBER: &str = "member";
 /// The subdirectories that etcd creates in every data directory.
-const FOLDERS: [&str; 2] = ["member/snap", "member/wal"];
+const DIRECTORIES: [&str; 2] = ["member/snap", "member/wal"];
 
 impl DataDirs for Machine {
     fn add_data_dir(&self, path: &[u8]) -> Option<Vec<DiskFile>> {
@@ -63,7 +63,7 @@ impl DataDirs for Machine {
 
     fn return_data_dirs(&self) {
         let touched = std::mem::take(&mut *self.parts.data_dirs.touched.borrow_mut());
-        touched.into_iter().for_each(|path| self.hand_back(path));
+        touched.into_iter().for_each(|path| self.write_back(path));
     }
 }
 
@@ -77,7 +77,7 @@ impl Machine {
         // A redirection may have changed files before its command started.
         let dirs = &self.parts.data_dirs;
         let touched = dirs.touched.borrow().clone();
-        touched.into_iter().for_each(|path| self.hand_back(path));
+        touched.into_iter().for_each(|path| self.write_back(path));
         let (completer, waiting) = completion();
         let call = self.parts.calls.number();
         dirs.waiting.borrow_mut().insert(call, completer);
@@ -118,7 +118,7 @@ impl Machine {
         }
     }
 
-    fn hand_back(&self, path: String) {
+    fn write_back(&self, path: String) {
         if let Some(files) = self.changed_data_dir(&path) {
             self.parts.data_dirs.known.borrow_mut().insert(path.clone(), files.clone());
             let dir = DataDir { path, files, in_use: false };
@@ -149,11 +149,11 @@ impl Machine {
         }
         // A dedicated WAL directory has no subdirectories.
         if dir.files.iter().any(|file| file.path.contains('/')) {
-            for folder in FOLDERS {
+            for folder in DIRECTORIES {
                 let folder = path::join(root, folder);
                 let _ = self.make_dirs(&folder, owner);
                 for made in [&folder[..], path::parent(&folder)] {
-                    let _ = self.set_mode(made, FOLDER_MODE);
+                    let _ = self.set_mode(made, DIR_MODE);
                 }
             }
         }
@@ -184,12 +184,12 @@ impl Machine {
         };
         let below = self.below(dir.as_bytes()).into_iter();
         let files = below.filter_map(|(path, node)| file((path, node.kind)));
-        files.filter(|file| is_members(&file.path)).collect()
+        files.filter(|file| is_etcd_file(&file.path)).collect()
     }
 }
 
 /// Whether etcd owns this file: it is under `member/`, or a WAL file in a dedicated WAL directory.
-fn is_members(path: &str) -> bool {
+fn is_etcd_file(path: &str) -> bool {
     let in_log = [".wal", ".wal.tmp", ".wal.broken", ".tmp"].iter().any(|end| path.ends_with(end));
     path.starts_with("member/") || in_log && !path.contains('/')
 }

@@ -28,7 +28,7 @@ use crate::tree::Tree;
 pub struct Machine {
     pub(crate) parts: Rc<Parts>,
     /// The user's console.
-    pub(crate) desk: Rc<Desk>,
+    pub(crate) console_state: Rc<ConsoleState>,
     user: User,
     release: Release,
     /// The container's root, if this view is inside one.
@@ -38,7 +38,7 @@ pub struct Machine {
 }
 
 /// A console, interactive or not.
-pub(crate) struct Desk {
+pub(crate) struct ConsoleState {
     pub(crate) is_terminal: bool,
     /// The exec whose output it shows.
     pub(crate) exec: Cell<u64>,
@@ -46,10 +46,10 @@ pub(crate) struct Desk {
     pub(crate) audience: Rc<dyn Audience>,
 }
 
-impl Desk {
-    fn new(is_terminal: bool, audience: Rc<dyn Audience>) -> Rc<Desk> {
+impl ConsoleState {
+    fn new(is_terminal: bool, audience: Rc<dyn Audience>) -> Rc<ConsoleState> {
         let keyboard = Keyboard::default();
-        Rc::new(Desk { is_terminal, exec: Cell::new(0), keyboard, audience })
+        Rc::new(ConsoleState { is_terminal, exec: Cell::new(0), keyboard, audience })
     }
 }
 
@@ -61,7 +61,7 @@ pub(crate) struct Parts {
     epoch_us: Cell<u64>,
     executor: Executor,
     clock: Clock,
-    chance: RefCell<ChaCha8Rng>,
+    rng: RefCell<ChaCha8Rng>,
     steps: Cell<u32>,
     /// Outputs of the current turn.
     outputs: RefCell<Vec<HostOutput>>,
@@ -107,7 +107,7 @@ impl Machine {
             epoch_us: Cell::new(options.epoch_us),
             executor: Executor::new(),
             clock: Clock::default(),
-            chance: RefCell::new(ChaCha8Rng::from_seed(key)),
+            rng: RefCell::new(ChaCha8Rng::from_seed(key)),
             steps: Cell::new(0),
             outputs: RefCell::default(),
             printed_bytes: Cell::new(0),
@@ -122,7 +122,7 @@ impl Machine {
         };
         let machine = Machine {
             parts: Rc::new(parts),
-            desk: Desk::new(options.terminal, audience),
+            console_state: ConsoleState::new(options.terminal, audience),
             user: User::ROOT,
             release: options.profile.release(),
             root: None,
@@ -141,7 +141,7 @@ impl Machine {
     pub fn make_way_for(&self, next: &Machine) {
         self.parts.executor.clear();
         self.take_outputs();
-        next.parts.calls.go_on_from(&self.parts.calls);
+        next.parts.calls.continue_ids_from(&self.parts.calls);
         if let Some(jq) = self.parts.jq.get() {
             next.set_jq(jq.clone());
         }
@@ -149,7 +149,7 @@ impl Machine {
 
     /// The same machine with a new console.
     pub fn at_console(&self, is_terminal: bool, audience: Rc<dyn Audience>) -> Machine {
-        Machine { desk: Desk::new(is_terminal, audience), ..self.clone() }
+        Machine { console_state: ConsoleState::new(is_terminal, audience), ..self.clone() }
     }
 
     /// The same machine as that user sees it.
@@ -223,7 +223,7 @@ impl Machine {
 
     /// Appends bytes to the console output of the current exec.
     pub(crate) fn show(&self, stderr: bool, bytes: &[u8]) {
-        let present = self.desk.exec.get();
+        let present = self.console_state.exec.get();
         let mut outputs = self.parts.outputs.borrow_mut();
         if let Some(HostOutput::Print { exec, stderr: to, text }) = outputs.last_mut()
             && (*exec, *to) == (present, stderr)
@@ -301,7 +301,7 @@ impl Time for Machine {
     }
 
     fn random_u64(&self) -> u64 {
-        self.parts.chance.borrow_mut().next_u64()
+        self.parts.rng.borrow_mut().next_u64()
     }
 
     fn step_us(&self) -> Micros {

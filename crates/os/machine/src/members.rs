@@ -58,7 +58,7 @@ impl Machine {
         self.parts.calls.last_edit.set(edit);
         let (completer, waiting) = completion();
         self.parts.calls.edits.borrow_mut().insert(edit, completer);
-        self.output(HostOutput::Edit { exec: self.desk.exec.get(), edit, path, text });
+        self.output(HostOutput::Edit { exec: self.console_state.exec.get(), edit, path, text });
         waiting.await.flatten()
     }
 

@@ -140,14 +140,14 @@ impl Keyboard {
 
 impl Terminal for Machine {
     fn is_terminal(&self) -> bool {
-        self.desk.is_terminal
+        self.console_state.is_terminal
     }
 
     fn print(&self, stderr: bool, bytes: &[u8]) -> Micros {
         if bytes.is_empty() {
             return 0;
         }
-        self.desk.audience.printed(self.clock().now_us(), bytes);
+        self.console_state.audience.printed(self.clock().now_us(), bytes);
         self.show(stderr, bytes);
         let printed = self.parts.printed_bytes.get() + bytes.len();
         self.parts.printed_bytes.set(printed);
@@ -159,19 +159,19 @@ impl Terminal for Machine {
     }
 
     fn follow(&self, machine: &str, console: u16) {
-        let (exec, machine) = (self.desk.exec.get(), machine.to_string());
+        let (exec, machine) = (self.console_state.exec.get(), machine.to_string());
         self.output(HostOutput::Follow { exec, machine, console });
     }
 }
 
 impl Machine {
     pub fn keyboard(&self) -> &Keyboard {
-        &self.desk.keyboard
+        &self.console_state.keyboard
     }
 
     /// From here on this exec's command runs in the foreground.
     pub fn set_exec(&self, exec: u64) {
-        self.desk.exec.set(exec);
+        self.console_state.exec.set(exec);
     }
 
     /// Discards unread input and completes every entry except that of the running command.
@@ -232,7 +232,7 @@ impl Machine {
         let _reading = Reading::new(keyboard);
         if keyboard.is_empty() && keyboard.rest.borrow().is_empty() {
             let exec = keyboard.running.get();
-            let hint = self.desk.audience.waits(exec);
+            let hint = self.console_state.audience.waits(exec);
             hint.into_iter().for_each(|text| self.output(HostOutput::Hint { exec, text }));
         }
         std::future::poll_fn(|cx| {

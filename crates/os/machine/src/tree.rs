@@ -27,7 +27,7 @@ const DIRECTORY_MODE: u32 = 0o755;
 const FILE_MODE: u32 = 0o644;
 const DEVICE_MODE: u32 = 0o666;
 /// Directories that every machine has.
-const FOLDERS: &str = "/ /dev /etc /etc/systemd /etc/systemd/system /home /mnt /opt /root /run /srv /tmp /usr /usr/bin /usr/local /usr/local/bin \
+const DIRECTORIES: &str = "/ /dev /etc /etc/systemd /etc/systemd/system /home /mnt /opt /root /run /srv /tmp /usr /usr/bin /usr/local /usr/local/bin \
                        /usr/local/sbin /usr/sbin /var /var/lib /var/log /var/tmp";
 /// `/tmp` is world-writable and sticky.
 const TMP_MODE: u32 = 0o1777;
@@ -68,7 +68,7 @@ impl Tree {
     /// A machine's files when it starts.
     pub(crate) fn new(now_us: u64) -> Tree {
         let mut nodes = BTreeMap::new();
-        for path in FOLDERS.split_whitespace() {
+        for path in DIRECTORIES.split_whitespace() {
             nodes.insert(path.into(), directory(User::ROOT, now_us));
         }
         let devices = [
@@ -126,7 +126,7 @@ impl Tree {
     }
 
     /// Checks that `user` has search permission on every directory above `path`.
-    fn leads(&self, path: &[u8], user: User) -> Result<(), FsError> {
+    fn check_search(&self, path: &[u8], user: User) -> Result<(), FsError> {
         let bars = |node: &Node| !node.lets(user, RUN);
         match user != User::ROOT
             && ancestors(path).filter_map(|path| self.nodes.get(path)).any(bars)
@@ -138,7 +138,7 @@ impl Tree {
 
     /// Whether that user may make, remove or rename something at a path.
     fn changeable(&self, path: &[u8], user: User) -> Result<(), FsError> {
-        self.leads(path, user)?;
+        self.check_search(path, user)?;
         let folder = self.nodes.get(parent(path));
         let is_mine = |node: Option<&Node>| node.is_none_or(|node| node.owner == user);
         match folder {
@@ -161,7 +161,7 @@ impl Tree {
 
     /// The node for modification, if `user` is its owner or root.
     fn owned(&mut self, path: &[u8], user: User) -> Result<&mut Node, FsError> {
-        self.leads(path, user)?;
+        self.check_search(path, user)?;
         self.node(path)?;
         match self.nodes.get_mut(path) {
             Some(node) if user == User::ROOT || node.owner == user => Ok(node),
@@ -224,7 +224,7 @@ impl Files for Machine {
     fn node(&self, path: &[u8]) -> Result<Node, FsError> {
         let path: &[u8] = &self.place(path)?;
         let tree = self.parts.tree.borrow();
-        tree.leads(path, self.user())?;
+        tree.check_search(path, self.user())?;
         tree.node(path).cloned()
     }
 
@@ -232,7 +232,7 @@ impl Files for Machine {
         let Ok(real) = self.place(path) else { return Vec::new() };
         let tree = self.parts.tree.borrow();
         let (_, below) = tree.below(&real);
-        let may = |path: &ByteString| tree.leads(path, self.user()).is_ok();
+        let may = |path: &ByteString| tree.check_search(path, self.user()).is_ok();
         let below = below.filter(|(inner, _)| may(inner));
         // Report paths under the name that the caller used for the directory.
         let named = |inner: &ByteString| ByteString::from([path, &inner[real.len()..]].concat());
@@ -264,7 +264,7 @@ impl Files for Machine {
     fn create(&self, path: &[u8], maker: User) -> Result<Kind, FsError> {
         let path: &[u8] = &self.place(path)?;
         let mut tree = self.parts.tree.borrow_mut();
-        tree.leads(path, self.user())?;
+        tree.check_search(path, self.user())?;
         match tree.node(path) {
             Ok(Node { kind: Kind::Directory, .. }) => Err(IS_DIRECTORY),
             Ok(node) if !node.lets(self.user(), WRITE) => Err(DENIED),
@@ -294,7 +294,7 @@ impl Files for Machine {
     fn make_dir(&self, path: &[u8], maker: User) -> Result<(), FsError> {
         let path: &[u8] = &self.at(path)?;
         let mut tree = self.parts.tree.borrow_mut();
-        tree.leads(path, self.user())?;
+        tree.check_search(path, self.user())?;
         match tree.node(path) {
             Ok(_) => Err(EXISTS),
             Err(NOT_FOUND) if tree.is_dir(parent(path)) => {

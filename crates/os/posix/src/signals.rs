@@ -174,7 +174,7 @@ pub struct Proc {
     /// As `ps` shows it.
     command: RefCell<String>,
     /// Notifies the machine of state changes.
-    tell: Box<dyn Fn(Change)>,
+    on_change: Box<dyn Fn(Change)>,
     /// How many [`Catch`]es there are.
     handlers: Cell<u32>,
     /// How many programs it waits for, as a shell.
@@ -192,14 +192,15 @@ pub struct Proc {
 }
 
 impl Proc {
-    /// Creates an entry for the machine's process table, which `tell` notifies of state changes.
-    pub fn new(pid: u32, parent: u32, group: Group, tell: Box<dyn Fn(Change)>) -> Proc {
+    /// Creates an entry for the machine's process table, which `on_change` notifies of state
+    /// changes.
+    pub fn new(pid: u32, parent: u32, group: Group, on_change: Box<dyn Fn(Change)>) -> Proc {
         Proc {
             pid,
             parent,
             group,
             command: RefCell::new("bash".into()),
-            tell,
+            on_change,
             handlers: Cell::new(0),
             waits: Cell::new(0),
             deferred: Cell::new(false),
@@ -262,7 +263,7 @@ impl Proc {
     fn change(&self, is_stopped: bool) {
         if self.stopped.get() != is_stopped {
             self.set_stopped(is_stopped);
-            (self.tell)(if is_stopped { Change::Stopped } else { Change::Continued });
+            (self.on_change)(if is_stopped { Change::Stopped } else { Change::Continued });
         }
     }
 
@@ -437,7 +438,7 @@ impl Future for Watch {
 impl Drop for Watch {
     fn drop(&mut self) {
         // It is off the table before the work is dropped: that may end other processes.
-        (self.proc.tell)(Change::Gone);
+        (self.proc.on_change)(Change::Gone);
         drop(self.work.take());
     }
 }

@@ -101,7 +101,7 @@ pub(crate) struct State {
     /// A stop was requested.
     stops: bool,
     /// An immediate start was requested, skipping the restart delay.
-    hurries: bool,
+    start_now: bool,
     /// The result of the start, for callers that are waiting for it.
     started: Option<Outcome>,
     /// The present run was active.
@@ -282,7 +282,7 @@ impl Manager {
         match active {
             Active::Running | Active::Exited => return Ok(()),
             Active::AutoRestart => {
-                unit.state.borrow_mut().hurries = true;
+                unit.state.borrow_mut().start_now = true;
                 unit.state.borrow_mut().started = None;
                 unit.ring();
             }
@@ -294,7 +294,7 @@ impl Manager {
             Active::Inactive | Active::Failed => {
                 {
                     let mut state = unit.state.borrow_mut();
-                    (state.stops, state.hurries, state.started) = (false, false, None);
+                    (state.stops, state.start_now, state.started) = (false, false, None);
                     (state.restarts, state.active) = (0, Active::Activating);
                 }
                 let (manager, kernel, unit) = (self.clone(), kernel.clone(), unit.clone());

@@ -7,7 +7,7 @@ use crate::unit_file::{Setting, read};
 use crate::words::{specified, split};
 
 /// The search path for unit files, in order of precedence.
-const FOLDERS: [&str; 4] = [
+const UNIT_DIRS: [&str; 4] = [
     "/etc/systemd/system",
     "/run/systemd/system",
     "/usr/local/lib/systemd/system",
@@ -90,7 +90,7 @@ pub(crate) struct Service {
     /// Paths, each with whether it may be missing.
     pub(crate) env_files: Vec<(String, bool)>,
     /// Paths of the directories to create for the service.
-    pub(crate) folders: Vec<String>,
+    pub(crate) directories: Vec<String>,
     /// Paths that must exist, or must not.
     pub(crate) conditions: Vec<(String, bool)>,
     pub(crate) wanted_by: Vec<String>,
@@ -130,7 +130,7 @@ impl Default for Service {
             identifier: String::new(),
             env: Vec::new(),
             env_files: Vec::new(),
-            folders: Vec::new(),
+            directories: Vec::new(),
             conditions: Vec::new(),
             wanted_by: Vec::new(),
             has_install: false,
@@ -154,16 +154,16 @@ pub(crate) fn files(files: &dyn Files, unit: &str) -> Vec<(String, String)> {
     let text = |path: &str| {
         files.read(path.as_bytes()).ok().map(|b| String::from_utf8_lossy(&b).into_owned())
     };
-    let own = FOLDERS.iter().map(|folder| format!("{folder}/{unit}"));
+    let own = UNIT_DIRS.iter().map(|directory| format!("{directory}/{unit}"));
     let Some(own) = own.into_iter().find_map(|path| Some((path.clone(), text(&path)?))) else {
         return Vec::new();
     };
     let mut all = vec![own];
-    for folder in FOLDERS.iter().rev() {
-        let folder = format!("{folder}/{unit}.d");
-        let names = files.list(folder.as_bytes());
+    for directory in UNIT_DIRS.iter().rev() {
+        let directory = format!("{directory}/{unit}.d");
+        let names = files.list(directory.as_bytes());
         let dropped = names.iter().filter(|name| name.ends_with(b".conf"));
-        for path in dropped.map(|name| path::join(&folder, name).into_text()) {
+        for path in dropped.map(|name| path::join(&directory, name).into_text()) {
             all.extend(text(&path).map(|text| (path, text)));
         }
     }
@@ -173,10 +173,11 @@ pub(crate) fn files(files: &dyn Files, unit: &str) -> Vec<(String, String)> {
 /// The units that have files, in the order of their names.
 pub(crate) fn installed(files: &dyn Files) -> Vec<String> {
     let mut all = Vec::new();
-    for folder in FOLDERS {
-        let names = files.list(folder.as_bytes()).into_iter().filter(|name| {
-            let is_folder = matches!(files.kind(&path::join(folder, name)), Ok(Kind::Directory));
-            name.ends_with(b".service") && !is_folder
+    for directory in UNIT_DIRS {
+        let names = files.list(directory.as_bytes()).into_iter().filter(|name| {
+            let is_directory =
+                matches!(files.kind(&path::join(directory, name)), Ok(Kind::Directory));
+            name.ends_with(b".service") && !is_directory
         });
         all.extend(names.map(posix::ByteString::into_text));
     }
@@ -254,7 +255,7 @@ impl Loading<'_> {
             time_us(value).ok_or(format!("Failed to parse {what}, ignoring: {value}"))
         };
         // A timeout of 0 disables the timeout.
-        let patience = || time().map(|us| if us == 0 { u64::MAX } else { us });
+        let timeout = || time().map(|us| if us == 0 { u64::MAX } else { us });
         let words =
             || split(&specified(value)).map_err(|()| format!("Invalid syntax, ignoring: {value}"));
         let service = &mut self.service;
@@ -309,10 +310,10 @@ impl Loading<'_> {
                 }
             }
             "RestartSec" => service.restart_us = time()?,
-            "TimeoutStartSec" => service.timeout_start_us = patience()?,
-            "TimeoutStopSec" => service.timeout_stop_us = patience()?,
+            "TimeoutStartSec" => service.timeout_start_us = timeout()?,
+            "TimeoutStopSec" => service.timeout_stop_us = timeout()?,
             "TimeoutSec" => {
-                service.timeout_start_us = patience()?;
+                service.timeout_start_us = timeout()?;
                 service.timeout_stop_us = service.timeout_start_us;
             }
             "StartLimitIntervalSec" | "StartLimitInterval" => service.limit_us = time()?,
@@ -333,12 +334,14 @@ impl Loading<'_> {
             }
             "User" => service.user = specified(value),
             "WorkingDirectory" => {
-                let folder = specified(value);
-                if !folder.trim_start_matches('-').starts_with(['/', '~']) && !folder.is_empty() {
+                let directory = specified(value);
+                if !directory.trim_start_matches('-').starts_with(['/', '~'])
+                    && !directory.is_empty()
+                {
                     self.is_fatal = true;
-                    return Err(format!("WorkingDirectory= path is not absolute: {folder}"));
+                    return Err(format!("WorkingDirectory= path is not absolute: {directory}"));
                 }
-                service.cwd = folder;
+                service.cwd = directory;
             }
             "SyslogIdentifier" => service.identifier = specified(value),
             "Environment" if value.is_empty() => service.env.clear(),
@@ -372,7 +375,7 @@ impl Loading<'_> {
                     if name.starts_with('/') {
                         return Err(format!("{key}= path is absolute, ignoring: {name}"));
                     }
-                    service.folders.push(format!("{base}/{name}"));
+                    service.directories.push(format!("{base}/{name}"));
                 }
             }
             "ConditionPathExists" | "AssertPathExists" => {

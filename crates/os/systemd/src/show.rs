@@ -8,7 +8,7 @@ use crate::journal::Entry;
 use crate::manager::{Active, Manager, Outcome, State, Unit, tree};
 use crate::service::Service;
 use crate::spawn::end_text;
-use crate::systemctl::wants_links;
+use crate::systemctl::is_unit_enabled;
 
 /// Lines of the journal below a status.
 pub(crate) const LINES: usize = 10;
@@ -48,7 +48,7 @@ pub(crate) fn status(
     let loaded = unit.loaded();
     let known = unit.state.borrow();
     // systemd discards the state of an inactive unit that is not enabled.
-    let is_wanted = |service: &Service| wants_links(kernel, &unit.name, service);
+    let is_wanted = |service: &Service| is_unit_enabled(kernel, &unit.name, service);
     let service = loaded.as_ref().and_then(|loaded| loaded.service.as_ref().ok());
     let is_forgotten = known.active == Active::Inactive && !service.is_some_and(is_wanted);
     let nothing = State::default();
@@ -75,7 +75,7 @@ pub(crate) fn status(
         Some(Ok(service)) => {
             let kind = match service.wanted_by.is_empty() {
                 true => "static".to_string(),
-                false if wants_links(kernel, &unit.name, service) => {
+                false if is_unit_enabled(kernel, &unit.name, service) => {
                     "enabled; preset: enabled".into()
                 }
                 false => "disabled; preset: enabled".into(),
@@ -84,8 +84,8 @@ pub(crate) fn status(
         }
     }
     if let Some(loaded) = loaded.as_ref().filter(|loaded| loaded.files.len() > 1) {
-        let (folder, _) = loaded.files[1].0.rsplit_once('/').unwrap_or_default();
-        row("Drop-In", folder.to_string());
+        let (directory, _) = loaded.files[1].0.rsplit_once('/').unwrap_or_default();
+        row("Drop-In", directory.to_string());
         let names = loaded.files[1..].iter().filter_map(|(path, _)| path.rsplit('/').next());
         text.push_str(&format!("             └─{}\n", names.collect::<Vec<_>>().join(", ")));
     }

@@ -73,13 +73,13 @@ impl Manager {
             let what = "Failed to determine user credentials";
             return broken(("USER", 217), what, "No such process");
         };
-        for folder in &service.folders {
-            let _ = kernel.files().make_dirs(folder.as_bytes(), owner.user);
+        for directory in &service.directories {
+            let _ = kernel.files().make_dirs(directory.as_bytes(), owner.user);
         }
         let cwd: ByteString = match service.cwd.as_str() {
             "" => "/".into(),
             "~" => owner.home.as_str().into(),
-            folder => path::normal(b"/", folder.trim_start_matches('-')),
+            directory => path::normal(b"/", directory.trim_start_matches('-')),
         };
         if !matches!(kernel.files().kind(&cwd), Ok(Kind::Directory)) {
             let what = "Changing to the requested working directory failed";
@@ -134,7 +134,7 @@ impl Manager {
     }
 
     /// Logs the messages of a process that failed before executing its program.
-    pub(crate) fn tell(&self, kernel: &dyn Kernel, unit: &str, broken: &Broken) {
+    pub(crate) fn log_spawn_failure(&self, kernel: &dyn Kernel, unit: &str, broken: &Broken) {
         for text in &broken.texts {
             self.add(kernel, unit, (&broken.name, broken.pid), text.clone());
         }

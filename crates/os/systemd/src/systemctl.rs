@@ -90,7 +90,7 @@ fn link_path(target: &str, unit: &str) -> String {
 }
 
 /// Whether the unit is enabled.
-pub(crate) fn wants_links(kernel: &dyn Kernel, unit: &str, service: &Service) -> bool {
+pub(crate) fn is_unit_enabled(kernel: &dyn Kernel, unit: &str, service: &Service) -> bool {
     let is_there =
         |target: &String| kernel.files().link(link_path(target, unit).as_bytes()).is_some();
     service.wanted_by.iter().any(is_there)
@@ -347,7 +347,7 @@ impl Call {
             };
             let state = match service.has_install {
                 false => "static",
-                true if wants_links(&*self.kernel, unit, &service) => "enabled",
+                true if is_unit_enabled(&*self.kernel, unit, &service) => "enabled",
                 true => "disabled",
             };
             status = if state == "disabled" { status } else { 0 };
@@ -593,7 +593,9 @@ impl Call {
             let service = self.service(name).unwrap_or_default();
             match service.has_install {
                 false => (name, "static", "-"),
-                true if wants_links(&*self.kernel, name, &service) => (name, "enabled", "enabled"),
+                true if is_unit_enabled(&*self.kernel, name, &service) => {
+                    (name, "enabled", "enabled")
+                }
                 true => (name, "disabled", "enabled"),
             }
         });
@@ -628,7 +630,7 @@ fn properties(kernel: &dyn Kernel, name: &str, unit: Option<&Unit>) -> Vec<(&'st
     let service = loaded.as_ref().and_then(|loaded| loaded.service.as_ref().ok());
     let fragment =
         loaded.as_ref().and_then(|loaded| loaded.files.first()).map(|(path, _)| path.clone());
-    let is_enabled = service.is_some_and(|service| wants_links(kernel, name, service));
+    let is_enabled = service.is_some_and(|service| is_unit_enabled(kernel, name, service));
     let status = match state.main.as_ref().and_then(|main| main.end) {
         Some(End::Status(status) | End::Signal(status)) => status,
         None => 0,

@@ -84,7 +84,7 @@ pub(super) const USERADD: Options = Options::new(&[
 
 /// IDs of system users count down from the first value, those of regular users up from the second.
 const SYSTEM_LAST: u32 = 999;
-const PEOPLE_FIRST: u32 = 1000;
+const UID_MIN: u32 = 1000;
 /// `nobody`.
 const NOBODY: u32 = 65534;
 
@@ -114,7 +114,7 @@ pub(super) async fn useradd(process: Process) -> ToolResult {
         Some(Ok(id)) => return process.fail(4, format!("UID {id} is not unique")).await,
         Some(Err(_)) => return process.fail(3, "invalid user ID").await,
         None if options.has('r') => (1..=SYSTEM_LAST).rev().find(is_free),
-        None => (PEOPLE_FIRST..NOBODY).find(is_free),
+        None => (UID_MIN..NOBODY).find(is_free),
     };
     let Some(id) = id else { return process.fail(4, "no free UID").await };
     let home = options.value('d').unwrap_or_else(|| format!("/home/{name}"));

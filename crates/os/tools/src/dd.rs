@@ -4,7 +4,7 @@ use posix::{Fd, Kind, Options, Process, ToolResult, byte_count};
 
 pub(super) const DD: Options = Options::new(&[]);
 
-struct Wish {
+struct Settings {
     input: Option<String>,
     output: Option<String>,
     in_bytes: usize,
@@ -17,8 +17,8 @@ struct Wish {
     status: String,
 }
 
-fn wish(words: &[String]) -> Result<Wish, String> {
-    let mut wish = Wish {
+fn parse_settings(words: &[String]) -> Result<Settings, String> {
+    let mut parse_settings = Settings {
         input: None,
         output: None,
         in_bytes: 512,
@@ -35,16 +35,16 @@ fn wish(words: &[String]) -> Result<Wish, String> {
         };
         let number = || byte_count(value).ok_or(format!("invalid number: ‘{value}’"));
         match name {
-            "if" => wish.input = Some(value.into()),
-            "of" => wish.output = Some(value.into()),
-            "bs" => (wish.in_bytes, wish.out_bytes) = (number()?, number()?),
-            "ibs" => wish.in_bytes = number()?,
-            "obs" => wish.out_bytes = number()?,
-            "count" => wish.count = Some(number()?),
-            "skip" | "iseek" => wish.skip = number()?,
-            "seek" | "oseek" => wish.seek = number()?,
+            "if" => parse_settings.input = Some(value.into()),
+            "of" => parse_settings.output = Some(value.into()),
+            "bs" => (parse_settings.in_bytes, parse_settings.out_bytes) = (number()?, number()?),
+            "ibs" => parse_settings.in_bytes = number()?,
+            "obs" => parse_settings.out_bytes = number()?,
+            "count" => parse_settings.count = Some(number()?),
+            "skip" | "iseek" => parse_settings.skip = number()?,
+            "seek" | "oseek" => parse_settings.seek = number()?,
             "status" if ["none", "noxfer", "progress"].contains(&value) => {
-                wish.status = value.into()
+                parse_settings.status = value.into()
             }
             "status" => return Err(format!("invalid status level: ‘{value}’")),
             "conv" => {
@@ -54,7 +54,7 @@ fn wish(words: &[String]) -> Result<Wish, String> {
                     if !known.contains(&part) {
                         return Err(format!("conv={part}: not in this lab"));
                     }
-                    wish.conversions.push(part.into());
+                    parse_settings.conversions.push(part.into());
                 }
             }
             "iflag" | "oflag"
@@ -68,16 +68,16 @@ fn wish(words: &[String]) -> Result<Wish, String> {
             _ => return Err(format!("unrecognized operand ‘{word}’")),
         }
     }
-    if wish.in_bytes == 0 || wish.out_bytes == 0 {
+    if parse_settings.in_bytes == 0 || parse_settings.out_bytes == 0 {
         return Err("invalid number: ‘0’".into());
     }
-    Ok(wish)
+    Ok(parse_settings)
 }
 
 pub(super) async fn dd(process: Process) -> ToolResult {
     let options = process.options(&DD).await?;
-    let wish = match wish(&posix::texts(&options.operands)) {
-        Ok(wish) => wish,
+    let parse_settings = match parse_settings(&posix::texts(&options.operands)) {
+        Ok(parse_settings) => parse_settings,
         Err(error) => {
             process.fail(1, error).await?;
             process.err("Try 'dd --help' for more information.\n").await?;
@@ -85,7 +85,7 @@ pub(super) async fn dd(process: Process) -> ToolResult {
         }
     };
     let began_us = process.kernel.now_us();
-    let mut input = match &wish.input {
+    let mut input = match &parse_settings.input {
         None => process.stdin(),
         Some(name) => match process.open(name) {
             Ok(reader) => reader,
@@ -94,12 +94,12 @@ pub(super) async fn dd(process: Process) -> ToolResult {
             }
         },
     };
-    let output = match &wish.output {
+    let output = match &parse_settings.output {
         None => None,
         Some(name) => match process.files().create(&process.path(name), process.user) {
             Ok(Kind::File(file)) => {
-                let keeps = wish.conversions.iter().any(|part| part == "notrunc");
-                let length = wish.seek * wish.out_bytes;
+                let keeps = parse_settings.conversions.iter().any(|part| part == "notrunc");
+                let length = parse_settings.seek * parse_settings.out_bytes;
                 let mut data = file.borrow_mut();
                 if !keeps || data.bytes.len() < length {
                     data.bytes.resize(length, 0);
@@ -118,11 +118,11 @@ pub(super) async fn dd(process: Process) -> ToolResult {
         },
     };
     let (mut whole, mut part, mut written, mut buffer) = (0usize, 0usize, Vec::new(), Vec::new());
-    let (mut left, mut copied) = (wish.count.unwrap_or(usize::MAX), 0usize);
-    let mut skip = wish.skip * wish.in_bytes;
+    let (mut left, mut copied) = (parse_settings.count.unwrap_or(usize::MAX), 0usize);
+    let mut skip = parse_settings.skip * parse_settings.in_bytes;
     let mut status = 0;
     'blocks: while left > 0 {
-        while buffer.len() < wish.in_bytes + skip {
+        while buffer.len() < parse_settings.in_bytes + skip {
             let bytes = input.some().await;
             if bytes.is_empty() {
                 break;
@@ -134,21 +134,21 @@ pub(super) async fn dd(process: Process) -> ToolResult {
                 skip -= cut;
             }
         }
-        let size = buffer.len().min(wish.in_bytes);
+        let size = buffer.len().min(parse_settings.in_bytes);
         if size == 0 {
             break;
         }
         let mut block: Vec<u8> = buffer.drain(..size).collect();
-        if size == wish.in_bytes {
+        if size == parse_settings.in_bytes {
             whole += 1
         } else {
             part += 1
         }
-        for conversion in &wish.conversions {
+        for conversion in &parse_settings.conversions {
             match conversion.as_str() {
                 "ucase" => block.make_ascii_uppercase(),
                 "lcase" => block.make_ascii_lowercase(),
-                "sync" => block.resize(wish.in_bytes, 0),
+                "sync" => block.resize(parse_settings.in_bytes, 0),
                 _ => {}
             }
         }
@@ -160,7 +160,7 @@ pub(super) async fn dd(process: Process) -> ToolResult {
             Some((_, Some(_))) => written.extend(block),
             Some((fd, None)) => {
                 if fd.write(&block).await.is_err() {
-                    let name = wish.output.as_deref().unwrap_or("standard output");
+                    let name = parse_settings.output.as_deref().unwrap_or("standard output");
                     status = process
                         .fail(1, format!("error writing '{name}': No space left on device"))
                         .await?;
@@ -170,7 +170,7 @@ pub(super) async fn dd(process: Process) -> ToolResult {
         }
     }
     if let Some((_, Some(file))) = &output {
-        let (start, mut data) = (wish.seek * wish.out_bytes, file.borrow_mut());
+        let (start, mut data) = (parse_settings.seek * parse_settings.out_bytes, file.borrow_mut());
         let end = start + written.len();
         if data.bytes.len() < end {
             data.bytes.resize(end, 0);
@@ -178,12 +178,13 @@ pub(super) async fn dd(process: Process) -> ToolResult {
         data.bytes[start..end].copy_from_slice(&written);
         data.modified_us = process.kernel.wall_us();
     }
-    if wish.status != "none" {
-        let out = (copied / wish.out_bytes, usize::from(copied % wish.out_bytes > 0));
+    if parse_settings.status != "none" {
+        let out =
+            (copied / parse_settings.out_bytes, usize::from(copied % parse_settings.out_bytes > 0));
         let mut text = format!("{whole}+{part} records in\n{}+{} records out\n", out.0, out.1);
-        if wish.status != "noxfer" {
+        if parse_settings.status != "noxfer" {
             let took_us = (process.kernel.now_us() - began_us).max(1);
-            text += &told(copied, took_us);
+            text += &transfer_summary(copied, took_us);
         }
         process.err(text).await?;
     }
@@ -191,7 +192,7 @@ pub(super) async fn dd(process: Process) -> ToolResult {
 }
 
 /// `1048576 bytes (1.0 MB, 1.0 MiB) copied, 0.001 s, 1.0 GB/s`.
-fn told(bytes: usize, took_us: u64) -> String {
+fn transfer_summary(bytes: usize, took_us: u64) -> String {
     let scaled = |size: f64, base: f64, unit: &str| {
         let letters = ["", if base > 1000.0 { "K" } else { "k" }, "M", "G", "T"];
         let mut size = (size, 0);

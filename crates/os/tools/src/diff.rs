@@ -74,7 +74,7 @@ pub(super) async fn diff(process: Process) -> ToolResult {
     let is_folder = |name: &ByteString| process.files().is_dir(&process.path(name));
     match (is_folder(first), is_folder(second)) {
         (false, false) => files(&process, &options, first, second, "").await,
-        (true, true) => folders(&process, &options, first, second).await,
+        (true, true) => diff_directories(&process, &options, first, second).await,
         // Compare the file with the one of the same name in the directory.
         (true, false) => {
             let first = path::join(first, path::file_name(second));
@@ -88,7 +88,7 @@ pub(super) async fn diff(process: Process) -> ToolResult {
 }
 
 /// Compares two directories by file name. `-r` descends into subdirectories.
-async fn folders(
+async fn diff_directories(
     process: &Process,
     options: &Given,
     first: &ByteString,

@@ -114,7 +114,7 @@ enum Expr {
 }
 
 #[derive(Default)]
-struct Wish {
+struct Settings {
     depth_min: usize,
     depth_max: Option<usize>,
     /// Visit a directory's contents before the directory itself.
@@ -126,7 +126,7 @@ struct Wish {
 struct Reader<'a> {
     words: &'a [String],
     at: usize,
-    wish: Wish,
+    parse_settings: Settings,
     process: &'a Process,
 }
 
@@ -211,13 +211,13 @@ impl Reader<'_> {
                     )
                 })?;
                 match word {
-                    "-maxdepth" => self.wish.depth_max = Some(depth),
-                    _ => self.wish.depth_min = depth,
+                    "-maxdepth" => self.parse_settings.depth_max = Some(depth),
+                    _ => self.parse_settings.depth_min = depth,
                 }
                 Test::Truth(true)
             }
             "-depth" | "-d" => {
-                self.wish.inside_first = true;
+                self.parse_settings.inside_first = true;
                 Test::Truth(true)
             }
             // There is only one file system, and no warnings or races to suppress.
@@ -290,14 +290,14 @@ impl Reader<'_> {
             "-executable" => Test::Mode(0o111, '/'),
             "-readable" | "-writable" => Test::Truth(true),
             "-print" | "-print0" | "-printf" | "-delete" | "-exec" | "-quit" => {
-                self.wish.acts = true;
+                self.parse_settings.acts = true;
                 match word {
                     "-print" => Test::Print('\n'),
                     "-print0" => Test::Print('\0'),
                     "-printf" => Test::Printf(value(self)?),
                     "-quit" => Test::Quit,
                     "-delete" => {
-                        self.wish.inside_first = true;
+                        self.parse_settings.inside_first = true;
                         Test::Delete
                     }
                     _ => self.exec()?,
@@ -350,8 +350,12 @@ pub(super) async fn find(process: Process) -> ToolResult {
     let is_path =
         |word: &&String| !word.starts_with('-') && !["!", "(", ")", ","].contains(&word.as_str());
     let mut paths: Vec<String> = words.iter().take_while(is_path).cloned().collect();
-    let mut reader =
-        Reader { words: &words[paths.len()..], at: 0, wish: Wish::default(), process: &process };
+    let mut reader = Reader {
+        words: &words[paths.len()..],
+        at: 0,
+        parse_settings: Settings::default(),
+        process: &process,
+    };
     let read = reader.comma().and_then(|expr| match reader.peek() {
         None => Ok(expr),
         Some(_) => Err("you have too many ')'".into()),
@@ -360,8 +364,8 @@ pub(super) async fn find(process: Process) -> ToolResult {
         Ok(expr) => expr,
         Err(error) => return process.fail(1, error).await,
     };
-    let wish = reader.wish;
-    let expr = match wish.acts {
+    let parse_settings = reader.parse_settings;
+    let expr = match parse_settings.acts {
         true => expr,
         false => Expr::And(vec![expr, Expr::Test(Test::Print('\n'))]),
     };
@@ -378,7 +382,7 @@ pub(super) async fn find(process: Process) -> ToolResult {
         prunes: false,
     };
     for start in &paths {
-        search.below(start, &wish, &expr).await?;
+        search.below(start, &parse_settings, &expr).await?;
     }
     for (command, paths) in std::mem::take(&mut search.all) {
         if !run(&process, [command, paths].concat()).await? {
@@ -389,7 +393,12 @@ pub(super) async fn find(process: Process) -> ToolResult {
 }
 
 impl Search<'_> {
-    async fn below(&mut self, start: &str, wish: &Wish, expr: &Expr) -> Result<(), Exit> {
+    async fn below(
+        &mut self,
+        start: &str,
+        parse_settings: &Settings,
+        expr: &Expr,
+    ) -> Result<(), Exit> {
         let path = self.process.path(start);
         let node = match self.process.files().node(&path) {
             Ok(node) => node,
@@ -406,20 +415,20 @@ impl Search<'_> {
             let rest = String::from_utf8_lossy(&below[cut..]);
             (rest.matches('/').count() + 1, format!("{stem}/{rest}"), node)
         }));
-        if wish.inside_first {
+        if parse_settings.inside_first {
             found.reverse();
         }
         let mut pruned: Option<String> = None;
         for (depth, shown, node) in found {
             self.process.kernel.step().await;
-            let deep = wish.depth_max.is_some_and(|most| depth > most);
+            let deep = parse_settings.depth_max.is_some_and(|most| depth > most);
             let hidden = pruned.as_ref().is_some_and(|above| shown.starts_with(above));
-            if self.quits || deep || hidden || depth < wish.depth_min {
+            if self.quits || deep || hidden || depth < parse_settings.depth_min {
                 continue;
             }
             self.prunes = false;
             self.holds(expr, &shown, &node).await?;
-            if self.prunes && !wish.inside_first {
+            if self.prunes && !parse_settings.inside_first {
                 pruned = Some(format!("{shown}/"));
             }
         }

@@ -7,7 +7,7 @@ use posix::{
     ByteString, FsError, IS_DIRECTORY, Kernel, Kind, NOT_FOUND, Process, User, path, texts,
 };
 
-const FOLDER_MODE: u32 = 0o700;
+const DIR_MODE: u32 = 0o700;
 
 /// The files that a process can reach.
 pub(crate) struct GoFiles {
@@ -33,7 +33,7 @@ pub(crate) fn go_error(error: FsError) -> String {
     chars.next().map(|first| first.to_lowercase().chain(chars).collect()).unwrap_or_default()
 }
 
-fn told(verb: &str, path: &str, error: FsError) -> String {
+fn path_error(verb: &str, path: &str, error: FsError) -> String {
     format!("{verb} {path}: {}", go_error(error))
 }
 
@@ -45,18 +45,20 @@ impl Files for GoFiles {
                 Ok(FileKind::File { size_bytes: file.borrow().bytes.len() as u64 })
             }
             Ok(Kind::Device(_) | Kind::Link(_)) => Ok(FileKind::File { size_bytes: 0 }),
-            Err(error) => Err(told("stat", path, error)),
+            Err(error) => Err(path_error("stat", path, error)),
         }
     }
 
     fn read_file(&self, path: &str) -> Result<Vec<u8>, String> {
         let read = self.kernel.files().read(&self.path(path));
-        read.map_err(|error| told(if error == IS_DIRECTORY { "read" } else { "open" }, path, error))
+        read.map_err(|error| {
+            path_error(if error == IS_DIRECTORY { "read" } else { "open" }, path, error)
+        })
     }
 
     fn write_file(&self, path: &str, bytes: &[u8]) -> Result<(), String> {
         let written = self.kernel.files().write(&self.path(path), bytes, self.user);
-        written.map_err(|error| told("open", path, error))
+        written.map_err(|error| path_error("open", path, error))
     }
 
     fn make_dirs(&self, path: &str) -> Result<(), String> {
@@ -68,10 +70,10 @@ impl Files for GoFiles {
             folder = path::parent(folder);
         }
         let made = files.make_dirs(&full, self.user);
-        made.map_err(|error| told("mkdir", path, error))?;
+        made.map_err(|error| path_error("mkdir", path, error))?;
         // etcd's programs create directories with access for the owner only.
-        let closed = new.into_iter().try_for_each(|folder| files.set_mode(folder, FOLDER_MODE));
-        closed.map_err(|error| told("chmod", path, error))
+        let closed = new.into_iter().try_for_each(|folder| files.set_mode(folder, DIR_MODE));
+        closed.map_err(|error| path_error("chmod", path, error))
     }
 
     fn list_dir(&self, path: &str) -> Result<Vec<String>, String> {
@@ -79,7 +81,7 @@ impl Files for GoFiles {
         match self.kernel.files().kind(&full) {
             Ok(Kind::Directory) => Ok(texts(&self.kernel.files().list(&full))),
             Ok(_) => Err(format!("readdirent {path}: not a directory")),
-            Err(error) => Err(told("open", path, error)),
+            Err(error) => Err(path_error("open", path, error)),
         }
     }
 
@@ -91,7 +93,7 @@ impl Files for GoFiles {
     fn remove_all(&self, path: &str) -> Result<(), String> {
         match self.kernel.files().remove_all(&self.path(path)) {
             Ok(()) | Err(NOT_FOUND) => Ok(()),
-            Err(error) => Err(told("unlinkat", path, error)),
+            Err(error) => Err(path_error("unlinkat", path, error)),
         }
     }
 }

@@ -39,11 +39,11 @@ pub(super) async fn mktemp(process: Process) -> ToolResult {
         None => None,
     };
     loop {
-        let mut chance = process.kernel.random_u64();
+        let mut random = process.kernel.random_u64();
         let letters: String = (0..count)
             .map(|_| {
-                let letter = LETTERS[(chance % LETTERS.len() as u64) as usize];
-                chance = (chance / LETTERS.len() as u64) ^ (process.kernel.random_u64() << 8);
+                let letter = LETTERS[(random % LETTERS.len() as u64) as usize];
+                random = (random / LETTERS.len() as u64) ^ (process.kernel.random_u64() << 8);
                 char::from(letter)
             })
             .collect();

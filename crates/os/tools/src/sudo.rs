@@ -54,7 +54,7 @@ pub(super) const SU: Options = Options::new(&[
 );
 
 /// Lower user IDs belong to system accounts.
-const FIRST_PERSON: u32 = 1000;
+const UID_MIN: u32 = 1000;
 const KEPT: [&str; 3] = ["TERM", "LANG", "HOSTNAME"];
 
 /// The process as another user, with a reset environment unless `keeps` is set.
@@ -106,7 +106,7 @@ pub(super) async fn sudo(process: Process) -> ToolResult {
             .await?;
         return Ok(1);
     };
-    if process.user != User::ROOT && process.user.id < FIRST_PERSON {
+    if process.user != User::ROOT && process.user.id < UID_MIN {
         let who = posix::name_of(process.files(), process.user);
         process.err(format!("{who} is not in the sudoers file.\n")).await?;
         return Ok(1);

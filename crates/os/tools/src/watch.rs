@@ -31,7 +31,7 @@ pub(super) const WATCH: Options = Options::new(&[
 .in_front();
 
 /// The parsed command line.
-struct Wish {
+struct Settings {
     interval_us: u64,
     title: bool,
     /// Ends when the output changes.
@@ -45,12 +45,12 @@ struct Wish {
 
 const USAGE: &str = "Usage:\n watch [-n SECONDS] [-t] [-g] [-e] COMMAND\n";
 
-fn wish(options: &Given) -> Option<Wish> {
+fn parse_settings(options: &Given) -> Option<Settings> {
     let interval_us = match options.value('n') {
         Some(text) => duration_us(&text)?.max(INTERVAL_US_MIN),
         None => 2_000_000,
     };
-    let wish = Wish {
+    let parse_settings = Settings {
         interval_us,
         title: !options.has('t'),
         until_change: options.has('g'),
@@ -58,17 +58,17 @@ fn wish(options: &Given) -> Option<Wish> {
         is_direct: options.has('x'),
         command: posix::texts(&options.operands),
     };
-    (!wish.command.is_empty()).then_some(wish)
+    (!parse_settings.command.is_empty()).then_some(parse_settings)
 }
 
 pub(super) async fn watch(process: Process) -> ToolResult {
     let options = process.options(&WATCH).await?;
-    let Some(wish) = wish(&options) else {
+    let Some(parse_settings) = parse_settings(&options) else {
         process.err(USAGE).await?;
         return Ok(1);
     };
     let catch = process.proc.catch();
-    let mut running = pin!(repeat(&process, &wish));
+    let mut running = pin!(repeat(&process, &parse_settings));
     std::future::poll_fn(|cx| {
         // Ctrl-C is the normal way to exit, so it is not a failure.
         if catch.poll_next(cx).is_ready() {
@@ -79,25 +79,25 @@ pub(super) async fn watch(process: Process) -> ToolResult {
     .await
 }
 
-async fn repeat(process: &Process, wish: &Wish) -> ToolResult {
-    let text = wish.command.join(" ");
+async fn repeat(process: &Process, parse_settings: &Settings) -> ToolResult {
+    let text = parse_settings.command.join(" ");
     let mut shown: Option<Vec<u8>> = None;
     loop {
-        let (status, output) = capture(process, wish, &text).await;
+        let (status, output) = capture(process, parse_settings, &text).await;
         if shown.as_ref() != Some(&output) {
-            if wish.title {
-                process.out(heading(process, wish.interval_us, &text)).await?;
+            if parse_settings.title {
+                process.out(heading(process, parse_settings.interval_us, &text)).await?;
             }
             process.out(&output).await?;
-            if wish.until_change && shown.is_some() {
+            if parse_settings.until_change && shown.is_some() {
                 return Ok(0);
             }
             shown = Some(output);
         }
-        if wish.until_failure && status != 0 {
+        if parse_settings.until_failure && status != 0 {
             return process.fail(status, "command exit with a non-zero status").await;
         }
-        process.kernel.sleep_us(wish.interval_us).await;
+        process.kernel.sleep_us(parse_settings.interval_us).await;
     }
 }
 
@@ -111,10 +111,10 @@ fn heading(process: &Process, interval_us: u64, text: &str) -> String {
 }
 
 /// Runs the command and returns its status and combined output.
-async fn capture(process: &Process, wish: &Wish, text: &str) -> (i32, Vec<u8>) {
+async fn capture(process: &Process, parse_settings: &Settings, text: &str) -> (i32, Vec<u8>) {
     let (writer, reader) = pipe(1 << 16);
-    let mut child = match wish.is_direct {
-        true => process.child(wish.command.clone()),
+    let mut child = match parse_settings.is_direct {
+        true => process.child(parse_settings.command.clone()),
         false => process.child(["sh", "-c", text]),
     };
     child.io.set(1, Fd::Writer(writer.clone()));

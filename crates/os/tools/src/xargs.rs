@@ -34,7 +34,7 @@ pub(super) const XARGS: Options = Options::new(&[
 .in_front();
 
 /// The parsed options.
-struct Wish {
+struct Settings {
     most: usize,
     lines: Option<usize>,
     /// `-I`: a line at a time, in place of this text.
@@ -46,7 +46,7 @@ struct Wish {
     command: Vec<String>,
 }
 
-async fn wish(process: &Process) -> Result<(Wish, Option<ByteString>), Exit> {
+async fn parse_settings(process: &Process) -> Result<(Settings, Option<ByteString>), Exit> {
     let options = process.options(&XARGS).await?;
     let mut numbers = [None, None];
     for (number, letter) in numbers.iter_mut().zip("nL".chars()) {
@@ -60,7 +60,7 @@ async fn wish(process: &Process) -> Result<(Wish, Option<ByteString>), Exit> {
     let [most, lines] = numbers;
     let delimiter = options.value('d').map(|text| unescape(&text, Style::Echo).bytes);
     let replace = options.value('I').or(options.value('i'));
-    let wish = Wish {
+    let parse_settings = Settings {
         most: most.unwrap_or(WORDS_MAX),
         lines,
         replace: replace.or(options.has('i').then(|| "{}".into())),
@@ -73,10 +73,10 @@ async fn wish(process: &Process) -> Result<(Wish, Option<ByteString>), Exit> {
         trace: options.has('t'),
         command: posix::texts(&options.operands),
     };
-    Ok((wish, options.bytes('a').cloned()))
+    Ok((parse_settings, options.bytes('a').cloned()))
 }
 
-impl Wish {
+impl Settings {
     /// The words of the input.
     fn words(&self, input: &[u8]) -> Result<Vec<String>, &'static str> {
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
@@ -155,7 +155,7 @@ fn quoted_words(text: &str) -> Result<Vec<String>, &'static str> {
 }
 
 pub(super) async fn xargs(process: Process) -> ToolResult {
-    let (wish, file) = wish(&process).await?;
+    let (parse_settings, file) = parse_settings(&process).await?;
     let input = match file {
         None => process.stdin().all().await,
         Some(name) => match process.open(&name) {
@@ -169,20 +169,20 @@ pub(super) async fn xargs(process: Process) -> ToolResult {
     // With `-L` each group of lines makes a command.
     let lines: Vec<&[u8]> =
         input.split_inclusive(|byte| *byte == b'\n').filter(|line| *line != b"\n").collect();
-    let groups: Vec<Vec<u8>> = match wish.lines {
+    let groups: Vec<Vec<u8>> = match parse_settings.lines {
         Some(count) if !lines.is_empty() => lines.chunks(count).map(<[&[u8]]>::concat).collect(),
         _ => vec![input],
     };
     for group in groups {
-        match wish.words(&group) {
-            Ok(words) => commands.extend(wish.commands(&words)),
+        match parse_settings.words(&group) {
+            Ok(words) => commands.extend(parse_settings.commands(&words)),
             Err(error) => return process.fail(1, error).await,
         }
     }
     let mut status = 0;
     for command in commands {
         let name = command[0].clone();
-        if wish.trace {
+        if parse_settings.trace {
             process.err(format!("{}\n", command.join(" "))).await?;
         }
         let mut child = process.child(command);

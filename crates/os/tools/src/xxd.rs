@@ -27,7 +27,7 @@ pub(super) async fn xxd(process: Process) -> ToolResult {
         bytes.truncate(most);
     }
     if options.has('r') {
-        process.out(undone(&String::from_utf8_lossy(&bytes), options.has('p'))).await?;
+        process.out(parse_dump(&String::from_utf8_lossy(&bytes), options.has('p'))).await?;
         return Ok(i32::from(!fine));
     }
     let mut out = String::new();
@@ -105,7 +105,7 @@ fn words(bytes: &[u8], skipped: usize, shows_all: bool) -> String {
 }
 
 /// The bytes of a dump: with `-p` all digits count, otherwise those between the offset and the text.
-fn undone(text: &str, is_plain: bool) -> Vec<u8> {
+fn parse_dump(text: &str, is_plain: bool) -> Vec<u8> {
     let mut bytes = Vec::new();
     for line in text.lines() {
         let digits = match (is_plain, line.split_once(':')) {

@@ -55,7 +55,7 @@ pub fn clusters(frame: &Frame) -> Vec<Cluster<'_>> {
         }
     }
     for cluster in &mut found {
-        cluster.peers = cluster.witness().map(|m| m.peers.as_slice()).unwrap_or_default();
+        cluster.peers = cluster.best_informed().map(|m| m.peers.as_slice()).unwrap_or_default();
     }
     found
 }
@@ -206,7 +206,7 @@ impl<'a> Cluster<'a> {
 
     /// The member whose configuration to trust: the leader, else a running member, else any. Ties
     /// go to the highest applied index.
-    fn witness(&self) -> Option<&'a MemberView> {
+    fn best_informed(&self) -> Option<&'a MemberView> {
         let told = self.members.iter().filter(|m| !m.peers.is_empty());
         let rank = |m: &&&MemberView| {
             let runs = m.status == Status::Running;

@@ -24,7 +24,7 @@ pub(crate) fn draw(frame: &Frame, clusters: &[Cluster], place: &Place, view: &Vi
         kind => !view.hides_heartbeats || !kind.is_heartbeat(),
     };
     // The partition line already shows that heartbeats do not cross it.
-    let is_told = |f: &&Flight| f.kind.is_heartbeat() && place.are_parted(&f.from, &f.to);
+    let is_told = |f: &&Flight| f.kind.is_heartbeat() && place.are_partitioned(&f.from, &f.to);
     let shown = frame.flights.iter().filter(is_shown).filter(|f| !is_told(f));
     // Static heartbeats on a lane overlap, so draw only one.
     let mut standing: Vec<(&str, &str)> = Vec::new();

@@ -10,6 +10,7 @@
 //! simulation. Left out: zoom, and any state that a frame does not carry.
 
 mod camp;
+mod caption_space;
 mod client;
 mod cluster;
 mod flight;
@@ -24,7 +25,6 @@ mod place;
 mod print;
 mod quorum;
 pub mod registry;
-mod room;
 mod story;
 mod tally;
 pub mod words;
@@ -39,7 +39,7 @@ pub use story::Story;
 
 use camp::{Camp, camps};
 use frame::{Frame, MemberView, MessageKind, Role, Status};
-use place::{Cell, Ground, Place};
+use place::{Cell, GroupLayout, Place};
 
 /// The display options set by the page.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -236,7 +236,7 @@ pub fn draw(frame: &Frame, view: &View) -> Scene {
 }
 
 /// A camp's background, with its captions below the ring.
-fn camp_group(camp: &Camp, ground: &Ground, clusters: &[Cluster]) -> Group {
+fn camp_group(camp: &Camp, ground: &GroupLayout, clusters: &[Cluster]) -> Group {
     let cell = ground.cell;
     let x = cell.x + cell.width / 2.0;
     let mut y = cell.bottom() - place::INSET - place::CAMP_LINE * camp.words.len() as f64 + 14.0;

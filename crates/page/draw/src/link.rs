@@ -21,7 +21,7 @@ pub(crate) fn draw(
     let angle = start.angle_to(end);
     let line = path(&[start, end], false);
     // A full partition is drawn as one dividing line. Its links remain clickable.
-    let is_across = place.are_parted(&link.from, &link.to);
+    let is_across = place.are_partitioned(&link.from, &link.to);
     let lane = match link.cut {
         true if is_across => "lane across",
         true => "lane cut",

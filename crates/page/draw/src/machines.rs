@@ -3,10 +3,10 @@
 //! A box shows the machine's name and address and its most notable service. Its tooltip lists all
 //! services and listening addresses.
 
+use crate::caption_space::{Beside, LINE, TIMER};
 use crate::measure::Style;
 use crate::member::initials;
 use crate::place::{Cell, Place, Spot, hull, num};
-use crate::room::{Beside, LINE, TIMER};
 use crate::{Group, Item, Language, Scene, Shape, Sign, View, item, text};
 use frame::{Frame, HostView, MemberView, Status};
 

@@ -1,10 +1,10 @@
 //! Draws a member's disc with its symbols, and the placeholder for a member that never started.
 
 use crate::camp::absent_name;
+use crate::caption_space::{Beside, LINE, PETALS, caption_angles};
 use crate::cluster::{Cluster, Standing};
 use crate::measure::Style;
 use crate::place::{Place, Point, Spot, arc, path};
-use crate::room::{Beside, LINE, PETALS, shade};
 use crate::{
     Group, Item, Language, Shape, Sign, TERM_PATTERNS, View, item, term_class, text, texts, words,
 };
@@ -129,9 +129,9 @@ fn petals(member: &MemberView, cluster: &Cluster, place: &Place, spot: Spot) -> 
         Some(other) if *voter != member.name => at.angle_to(other),
         _ => spot.angle,
     };
-    let shade = shade(spot.captions.beside, place.radius, reach);
-    let gap = PETAL.min(2.0 * (PI - shade.1) * reach / voters.len().max(1) as f64);
-    let angles = beside_captions(voters.iter().map(toward).collect(), shade, gap / reach);
+    let caption_angles = caption_angles(spot.captions.beside, place.radius, reach);
+    let gap = PETAL.min(2.0 * (PI - caption_angles.1) * reach / voters.len().max(1) as f64);
+    let angles = beside_captions(voters.iter().map(toward).collect(), caption_angles, gap / reach);
     // Crowded petals show the vote only by their fill.
     let is_crowded = gap < PETAL || spot.petals < PETALS;
     let r = if is_crowded { 5.0 } else { 8.0 };

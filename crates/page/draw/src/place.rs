@@ -7,7 +7,7 @@
 
 use crate::View;
 use crate::camp::Camp;
-use crate::room::{self, Captions, PETALS, Room, TIMER};
+use crate::caption_space::{self, CaptionSpace, Captions, PETALS, TIMER};
 use std::f64::consts::PI;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -57,7 +57,7 @@ pub(crate) struct Place {
     /// Radius of a member's disc.
     pub(crate) radius: f64,
     /// One for each camp, in their order.
-    pub(crate) grounds: Vec<Ground>,
+    pub(crate) grounds: Vec<GroupLayout>,
     pub(crate) dividers: Vec<Divider>,
     /// The width for the second caption line. It is the same for all members, so that all or none
     /// show it.
@@ -72,7 +72,7 @@ pub(crate) struct Place {
 }
 
 /// The layout of one camp.
-pub(crate) struct Ground {
+pub(crate) struct GroupLayout {
     pub(crate) cell: Cell,
     pub(crate) ring: Ring,
 }
@@ -145,7 +145,7 @@ struct Try {
     /// The number of columns of camps.
     columns: usize,
     /// Its `radius` is computed later.
-    room: Room,
+    room: CaptionSpace,
 }
 
 impl Place {
@@ -154,7 +154,7 @@ impl Place {
     pub(crate) fn new(camps: &[Camp], view: &View) -> Place {
         let (width, height) = (view.width.max(LEAST.0), view.height.max(LEAST.1));
         let zoom = (width / PLAIN.0).min(height / PLAIN.1).max(1.0);
-        let words = [1, 2].map(|lines| room::usual(lines, &view.language));
+        let words = [1, 2].map(|lines| caption_space::usual(lines, &view.language));
         let good = &SCALES[..GOOD];
         // With up to three members, only the top one is in the upper half.
         let has_more = camps.iter().any(|camp| camp.names.len() > 3);
@@ -165,7 +165,7 @@ impl Place {
                 let words = words[lines as usize - 1];
                 for petals in [PETALS, TIMER] {
                     for is_wide in widths.iter().copied() {
-                        let room = Room { radius: 0.0, petals, words, lines, is_wide };
+                        let room = CaptionSpace { radius: 0.0, petals, words, lines, is_wide };
                         if let Some(place) = Place::stretched(camps, size, room) {
                             return place;
                         }
@@ -174,21 +174,22 @@ impl Place {
             }
         }
         let scale = SCALES[SCALES.len() - 1] / zoom;
-        let room = Room { radius: 0.0, petals: TIMER, words: words[0], lines: 1, is_wide: false };
+        let room =
+            CaptionSpace { radius: 0.0, petals: TIMER, words: words[0], lines: 1, is_wide: false };
         let size = (width * scale, height * scale);
         let columns = if width > height { camps.len() } else { 1 };
         Place::laid_out(camps, Try { size, stretch: STRETCHES[0], columns, room }).0
     }
 
     /// The best layout that fits, with the least stretch.
-    fn stretched(camps: &[Camp], size: (f64, f64), room: Room) -> Option<Place> {
+    fn stretched(camps: &[Camp], size: (f64, f64), room: CaptionSpace) -> Option<Place> {
         for stretch in STRETCHES {
             let at = |columns| Place::laid_out(camps, Try { size, stretch, columns, room });
             let all: Vec<(Place, bool)> = (1..=camps.len()).rev().map(at).collect();
             let is_full = |ring: &Ring| ring.rx < ring.ry * stretch;
             let could_grow =
                 all.iter().any(|(place, _)| !place.grounds.iter().all(|g| is_full(&g.ring)));
-            let roomy = all.into_iter().filter_map(|(place, is_roomy)| is_roomy.then_some(place));
+            let roomy = all.into_iter().filter_map(|(place, fits)| fits.then_some(place));
             let best = roomy.max_by(|a, b| a.fit.total_cmp(&b.fit));
             if best.is_some() || !could_grow {
                 return best;
@@ -213,27 +214,27 @@ impl Place {
         let fit = each().map(|(cell, camp)| fit(*cell, count(camp))).fold(f64::INFINITY, f64::min);
         let fair = each().map(|(cell, camp)| radius(*cell, count(camp), room.lines));
         room.radius = fair.fold(46.0, f64::min).max(20.0);
-        let (mut grounds, mut spots, mut is_roomy) = (Vec::new(), Vec::new(), true);
+        let (mut grounds, mut spots, mut fits) = (Vec::new(), Vec::new(), true);
         for (number, ((inner, camp), cell)) in each().zip(&cells).enumerate() {
             let ring = Ring::new(*inner, count(camp), room, stretch);
-            is_roomy &= room::is_roomy(&ring, room);
+            fits &= caption_space::fits(&ring, room);
             for (index, name) in (0..).zip(&camp.names) {
-                let captions = room::captions(&ring, index, room);
+                let captions = caption_space::captions(&ring, index, room);
                 let (at, angle) = (ring.at(index), ring.angle(index));
                 let (petals, camp) = (room.petals, (number, camp.cluster));
                 let spot = Spot { at, angle, captions, petals, camp };
                 spots.push((name.clone(), spot));
             }
-            grounds.push(Ground { cell: *cell, ring });
+            grounds.push(GroupLayout { cell: *cell, ring });
         }
         let widths = spots.iter().map(|(_, spot)| spot.captions.width);
         let indexes = if room.lines < 2 { 0.0 } else { widths.fold(f64::INFINITY, f64::min) };
-        let call = room::call(pane, room.radius, &spots);
+        let call = caption_space::call(pane, room.radius, &spots);
         let client = Point { x: 46.0, y: 42.0 };
         let radius = room.radius;
         let place =
             Place { width, height, radius, grounds, dividers, indexes, call, fit, spots, client };
-        (place, is_roomy)
+        (place, fits)
     }
 
     pub(crate) fn spot(&self, name: &str) -> Option<&Spot> {
@@ -245,7 +246,7 @@ impl Place {
     }
 
     /// Whether two members of one cluster are on different sides of a partition.
-    pub(crate) fn are_parted(&self, from: &str, to: &str) -> bool {
+    pub(crate) fn are_partitioned(&self, from: &str, to: &str) -> bool {
         let camps = self.spot(from).zip(self.spot(to)).map(|(a, b)| (a.camp, b.camp));
         camps.is_some_and(|(a, b)| a.0 != b.0 && a.1 == b.1)
     }
@@ -274,10 +275,10 @@ impl Place {
 
 impl Ring {
     /// The ring of `count` discs that fills a cell, with an aspect ratio of at most `stretch`.
-    fn new(cell: Cell, count: u32, room: Room, stretch: f64) -> Ring {
-        let Room { radius, words, lines, is_wide, .. } = room;
+    fn new(cell: Cell, count: u32, room: CaptionSpace, stretch: f64) -> Ring {
+        let CaptionSpace { radius, words, lines, is_wide, .. } = room;
         let many = f64::from(count.max(1));
-        let below = if lines < 2 { BELOW } else { BELOW + room::LINE };
+        let below = if lines < 2 { BELOW } else { BELOW + caption_space::LINE };
         let free = (cell.height - 2.0 * radius - ABOVE - below).max(0.0);
         let is_row = count == 2 || (count > 2 && free < 1.5 * radius);
         // The lowest members of an odd ring are above the ring's lowest point.
@@ -335,7 +336,7 @@ fn radius(cell: Cell, count: u32, lines: u32) -> f64 {
     };
     let least = cell.width.min(cell.height);
     // A low pane shows the members in a row.
-    let row = (cell.height - ABOVE - BELOW - room::LINE * f64::from(lines - 1)) / 2.0;
+    let row = (cell.height - ABOVE - BELOW - caption_space::LINE * f64::from(lines - 1)) / 2.0;
     (least * part).max(row.min(26.0))
 }
 

@@ -30,7 +30,7 @@ use member::{Input, MemberConfig, MemberStatus};
 
 use crate::answers::Answers;
 use crate::hooks::{ConsoleHandle, Hooks, SeatHandle};
-use crate::opening::Beginning;
+use crate::opening::OpeningState;
 use crate::pump::{Barrier, Measuring};
 use crate::remote::RemoteConsole;
 use crate::seat::{FromSeat, ToSeatRef};
@@ -39,7 +39,7 @@ use crate::seat::{FromSeat, ToSeatRef};
 const BOOT_US_MAX: Micros = 60_000_000;
 
 /// The conductor's handle on a member's instance.
-struct Seat {
+struct InstanceHandle {
     handle: SeatHandle,
     number: u32,
     sent: u64,
@@ -48,12 +48,12 @@ struct Seat {
     dead: Option<String>,
 }
 
-impl Seat {
-    fn new(hooks: &Hooks, actor: u16, number: u32, workers: bool) -> Seat {
+impl InstanceHandle {
+    fn new(hooks: &Hooks, actor: u16, number: u32, workers: bool) -> InstanceHandle {
         let name = format!("m{}", actor + 1);
         let handle = hooks.seat(u32::from(actor), &name, number, workers);
         let report = WorkerReport { member: name, ..WorkerReport::default() };
-        Seat { handle, number, sent: 0, report, dead: None }
+        InstanceHandle { handle, number, sent: 0, report, dead: None }
     }
 }
 
@@ -105,8 +105,8 @@ pub(crate) struct Conductor {
     /// One for each machine.
     pub(crate) consoles: Vec<ConsoleHandle>,
     workers: bool,
-    seats: Vec<Option<Seat>>,
-    next_seat: u32,
+    instances: Vec<Option<InstanceHandle>>,
+    next_instance: u32,
     statuses: Vec<MemberStatus>,
     phase: Phase,
     pub(crate) pace: Pace,
@@ -129,7 +129,7 @@ pub(crate) struct Conductor {
     message_in_window: bool,
     pub(crate) measuring: Option<Measuring>,
     pub(crate) barrier: Option<Barrier>,
-    pub(crate) opening: Beginning,
+    pub(crate) opening: OpeningState,
 }
 
 impl Conductor {
@@ -157,8 +157,9 @@ impl Conductor {
         };
         let count = lab.world().member_count();
         // Instances are made first: their workers start up while the boot is simulated here.
-        let seats = (0..count as u16).map(|actor| Some(Seat::new(&hooks, actor, 0, workers)));
-        let seats = seats.collect();
+        let instances =
+            (0..count as u16).map(|actor| Some(InstanceHandle::new(&hooks, actor, 0, workers)));
+        let instances = instances.collect();
         let mut boot = InProcess::new(lab);
         boot.record_inputs();
         // A cluster that cannot elect is shown as it is.
@@ -174,8 +175,8 @@ impl Conductor {
             lab,
             consoles,
             workers,
-            seats,
-            next_seat: 0,
+            instances,
+            next_instance: 0,
             statuses,
             phase: Phase::Idle,
             pace: Pace::default(),
@@ -189,20 +190,20 @@ impl Conductor {
             message_in_window: false,
             measuring: None,
             barrier: None,
-            opening: opening.map_or(Beginning::Over, Beginning::Waits),
+            opening: opening.map_or(OpeningState::Over, OpeningState::Waits),
         };
         conductor.replay(inputs);
         Ok(conductor)
     }
 
-    fn new_seat(&mut self, actor: u16) {
-        self.next_seat += 1;
-        let seat = Seat::new(&self.hooks, actor, self.next_seat, self.workers);
+    fn new_instance(&mut self, actor: u16) {
+        self.next_instance += 1;
+        let seat = InstanceHandle::new(&self.hooks, actor, self.next_instance, self.workers);
         // Members can be added at any time.
-        let count = self.seats.len().max(usize::from(actor) + 1);
-        self.seats.resize_with(count, || None);
+        let count = self.instances.len().max(usize::from(actor) + 1);
+        self.instances.resize_with(count, || None);
         self.statuses.resize_with(count, MemberStatus::default);
-        self.seats[usize::from(actor)] = Some(seat);
+        self.instances[usize::from(actor)] = Some(seat);
     }
 
     fn replay(&mut self, inputs: Vec<Vec<Turn<Input>>>) {
@@ -223,7 +224,7 @@ impl Conductor {
     /// Sends the encoded batch to a member's instance. A local instance replies before this
     /// returns.
     fn send_batch(&mut self, actor: u16) {
-        let Some(seat) = &mut self.seats[usize::from(actor)] else {
+        let Some(seat) = &mut self.instances[usize::from(actor)] else {
             unreachable!("a batch for a member without an instance")
         };
         seat.sent += 1;
@@ -245,7 +246,7 @@ impl Conductor {
     }
 
     fn take_answer(&mut self, actor: u16, number: u32, bytes: Bytes, trap: Option<String>) {
-        let Some(seat) = &mut self.seats[usize::from(actor)] else { return };
+        let Some(seat) = &mut self.instances[usize::from(actor)] else { return };
         if seat.number != number {
             return;
         }
@@ -314,7 +315,7 @@ impl Conductor {
             }
             Phase::Replay { open } if open.is_empty() => {
                 self.phase = Phase::Idle;
-                if matches!(self.opening, Beginning::Over) {
+                if matches!(self.opening, OpeningState::Over) {
                     self.answers.with_frame(FromLab::Ready);
                 }
                 // Preload the console: the cluster does not need it, but the first command will.
@@ -372,8 +373,8 @@ impl Conductor {
 
     /// Requests every member's status. The frame is posted when all have replied.
     pub(crate) fn ask_statuses(&mut self) {
-        let open: Vec<u16> = (0..self.seats.len() as u16)
-            .filter(|actor| self.seats[usize::from(*actor)].is_some())
+        let open: Vec<u16> = (0..self.instances.len() as u16)
+            .filter(|actor| self.instances[usize::from(*actor)].is_some())
             .collect();
         self.phase = Phase::Statuses { open: open.clone() };
         for actor in open {
@@ -414,9 +415,9 @@ impl Conductor {
     pub(crate) fn take_lab_events(&mut self) {
         for event in self.lab.take_events() {
             match event {
-                LabEvent::MemberStarted { actor } => self.new_seat(actor),
+                LabEvent::MemberStarted { actor } => self.new_instance(actor),
                 LabEvent::MemberEnded { actor } => {
-                    if let Some(seat) = self.seats[usize::from(actor)].take() {
+                    if let Some(seat) = self.instances[usize::from(actor)].take() {
                         seat.handle.end();
                     }
                     self.answers.ended(actor);
@@ -429,7 +430,7 @@ impl Conductor {
                 }
                 LabEvent::Done { exec, code, output, after } => {
                     self.answers.done(exec, code, output, after);
-                    if matches!(self.opening, Beginning::Runs(opening) if opening == exec) {
+                    if matches!(self.opening, OpeningState::Runs(opening) if opening == exec) {
                         self.opened();
                     }
                 }
@@ -462,7 +463,7 @@ impl Conductor {
     /// running member with the highest applied index. The result goes to [`Conductor::looked`].
     pub(crate) fn ask_look(&mut self, look: &Look, wanted: Wanted) {
         self.lab.catch_up();
-        let seat = |actor: u16| self.seats.get(usize::from(actor)).and_then(Option::as_ref);
+        let seat = |actor: u16| self.instances.get(usize::from(actor)).and_then(Option::as_ref);
         let running = |actor| seat(actor).is_some_and(|seat| seat.dead.is_none());
         let Some(from) = self.lab.world().best_informed(running) else {
             return self.looked(wanted, None);
@@ -494,7 +495,9 @@ impl Conductor {
     }
 
     pub(crate) fn worker_reports(&self) -> Vec<WorkerReport> {
-        let seats = self.seats.iter().flatten();
-        seats.map(|seat| WorkerReport { batches_sent: seat.sent, ..seat.report.clone() }).collect()
+        let instances = self.instances.iter().flatten();
+        instances
+            .map(|seat| WorkerReport { batches_sent: seat.sent, ..seat.report.clone() })
+            .collect()
     }
 }

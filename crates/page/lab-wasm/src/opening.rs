@@ -12,7 +12,7 @@ use crate::conductor::Conductor;
 const HOST: &str = "client";
 
 /// The progress of the opening.
-pub(crate) enum Beginning {
+pub(crate) enum OpeningState {
     /// Waiting for the console to load.
     Waits(Opening),
     /// Running, with this exec ID.
@@ -23,21 +23,21 @@ pub(crate) enum Beginning {
 impl Conductor {
     /// Starts the opening once the console has loaded.
     pub(crate) fn open(&mut self) {
-        if !matches!(self.opening, Beginning::Waits(_)) || self.console_loads() {
+        if !matches!(self.opening, OpeningState::Waits(_)) || self.console_loads() {
             return;
         }
-        let opening = std::mem::replace(&mut self.opening, Beginning::Over);
-        let Beginning::Waits(Opening { call, script }) = opening else { return };
+        let opening = std::mem::replace(&mut self.opening, OpeningState::Over);
+        let OpeningState::Waits(Opening { call, script }) = opening else { return };
         self.pace.set_speed(Speed::Max);
         match self.exec(call, HOST, &script) {
-            Some(exec) => self.opening = Beginning::Runs(exec),
+            Some(exec) => self.opening = OpeningState::Runs(exec),
             None => self.opened(),
         }
     }
 
     /// Hands over to the user, at the speed that the opening set, or else the default.
     pub(crate) fn opened(&mut self) {
-        self.opening = Beginning::Over;
+        self.opening = OpeningState::Over;
         if self.pace.speed() == Speed::Max {
             self.pace.set_speed(Speed::default());
         }

@@ -8,7 +8,7 @@ use lab::{Load, Micros};
 
 use crate::conductor::{Conductor, Wanted};
 use crate::hooks::ConsoleHandle;
-use crate::opening::Beginning;
+use crate::opening::OpeningState;
 
 /// The wall time after which the loop yields to handle messages.
 const BUDGET_MS: f64 = 10.0;
@@ -101,7 +101,7 @@ impl Conductor {
     /// heartbeats to show.
     fn is_frame_due(&self) -> bool {
         let apart_ms = match self.opening {
-            Beginning::Runs(_) if self.pace.speed() == Speed::Max => OPENING_FRAME_MS,
+            OpeningState::Runs(_) if self.pace.speed() == Speed::Max => OPENING_FRAME_MS,
             _ if self.is_calm() => CALM_FRAME_MS,
             _ => return true,
         };
@@ -145,7 +145,7 @@ impl Conductor {
         self.check_measuring(now_ms);
         let wall_us = ((now_ms - self.looked_ms) * 1000.0) as u64;
         self.looked_ms = now_ms;
-        if matches!(self.opening, Beginning::Waits(_)) {
+        if matches!(self.opening, OpeningState::Waits(_)) {
             self.hooks.later(NAP_MS_MAX);
             return false;
         }
@@ -174,7 +174,7 @@ impl Conductor {
         if self.pace.is_held() {
             return self.answers.is_waiting_for_frame();
         }
-        self.nap();
+        self.sleep_until_due();
         false
     }
 
@@ -183,7 +183,7 @@ impl Conductor {
         if self.step.is_none() && self.pace.reached(before, self.lab.now()) {
             self.answers.held();
             // The opening paused time at the point that the user should see.
-            if let Beginning::Runs(_) = self.opening {
+            if let OpeningState::Runs(_) = self.opening {
                 self.opened();
             }
         }
@@ -196,7 +196,7 @@ impl Conductor {
     }
 
     /// Sleeps until the next event is due, at the present rate.
-    fn nap(&mut self) {
+    fn sleep_until_due(&mut self) {
         let rate_us = self.pace.rate_us();
         let next = self.lab.world().next_time().map(|next| next.saturating_sub(self.lab.now()));
         let most_ms = if self.is_calm() { CALM_NAP_MS_MAX } else { NAP_MS_MAX };

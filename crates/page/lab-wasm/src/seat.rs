@@ -73,7 +73,7 @@ impl FromSeat {
 }
 
 #[derive(Default)]
-struct Seat {
+struct MemberInstance {
     member: Member,
     trace: ActorTrace,
     name: String,
@@ -82,7 +82,7 @@ struct Seat {
 }
 
 thread_local! {
-    static SEAT: RefCell<Seat> = RefCell::default();
+    static SEAT: RefCell<MemberInstance> = RefCell::default();
     /// The batch's completed turns: still readable when a later one traps.
     static DONE: RefCell<Vec<TurnDone>> = const { RefCell::new(Vec::new()) };
     /// A reusable buffer for the reply.

@@ -144,7 +144,7 @@ impl World {
             (Kind::Pause, Process::Running) => {
                 self.members[usize::from(actor)].process = Process::Paused;
                 self.log.act(time, &name, "paused (SIGSTOP)");
-                self.tell_paused(time, actor, true);
+                self.notify_paused(time, actor, true);
             }
             (Kind::Pause, _) => return Err(format!("{name} is paused already")),
             (Kind::Resume, Process::Paused) => self.resume(time, actor),
@@ -181,12 +181,12 @@ impl World {
                 slot.id = id;
             }
         }
-        slot.over_rot = slot.disk.is_rotten();
+        slot.started_on_corrupt_disk = slot.disk.is_rotten();
         slot.process = Process::Running;
         slot.reason.clear();
         slot.backlog.clear();
         slot.facts = Default::default();
-        slot.strangers.clear();
+        slot.mismatched_peers.clear();
         slot.is_ready = false;
         let incarnation = slot.incarnation;
         let config = Box::new(slot.config.clone());
@@ -239,7 +239,7 @@ impl World {
             self.queue.push(at, Some(ActorId::Member(actor)), event);
         }
         self.log.act(time, &name, "resumed (SIGCONT)");
-        self.tell_paused(time, actor, false);
+        self.notify_paused(time, actor, false);
     }
 
     /// Ends a process and breaks its connections. Unless it stopped cleanly, unsynced writes may be
@@ -269,15 +269,15 @@ impl World {
         }
         let (name, id) = (slot.name.clone(), slot.id);
         // Exiting because of a corrupt or full disk is correct behaviour.
-        let bad_disk = slot.over_rot || slot.disk.is_full();
-        self.disk_tally.refused += u64::from(failed && slot.over_rot);
+        let bad_disk = slot.started_on_corrupt_disk || slot.disk.is_full();
+        self.disk_tally.refused += u64::from(failed && slot.started_on_corrupt_disk);
         self.checkers.ended(time, actor);
         if failed && !bad_disk {
             self.checkers.crashed(time, actor, end.reason());
         }
         self.log.fault(time, &name, end.reason());
         self.break_connections(time, actor, id);
-        self.tell_owner(time, actor, end);
+        self.notify_owner(time, actor, end);
         self.notice(Notice::Ended { actor });
     }
 
@@ -306,7 +306,7 @@ impl World {
             let host = ActorId::Host(open.host);
             let arrives_us = (!self.network.is_cut(gone, host)).then_some(at);
             let lost = HostInput::ConnectionLost { call: open.host_call };
-            self.on_its_way(gone, host, arrives_us, Event::Host(lost));
+            self.deliver_or_hold(gone, host, arrives_us, Event::Host(lost));
         }
     }
 
@@ -380,7 +380,7 @@ impl World {
                 slot.facts = crate::slot::Facts { role, term, leader, ..slot.facts };
                 self.log.role(time, &slot.name, &text);
                 let id = slot.id;
-                self.tell_news(time, actor, MemberNews::Role { id, role, term });
+                self.notify_news(time, actor, MemberNews::Role { id, role, term });
             }
             Trace::Voted { term, vote } => {
                 let text = format!("votes for {} in term {term}", id_name(vote));
@@ -426,7 +426,7 @@ impl World {
             }
             Trace::State { .. } | Trace::Entries { .. } => {}
         }
-        self.tell_ready(time, actor);
+        self.notify_ready(time, actor);
         self.answer_waits(time);
     }
 }

@@ -11,7 +11,7 @@ use crate::slot::Process;
 use crate::{ActorId, DataDir, HostInput, Micros, World};
 
 /// A machine and a directory path on it.
-pub(crate) type Folder = (u16, String);
+pub(crate) type DirKey = (u16, String);
 
 /// The WAL directory within a data directory.
 const WAL: &str = "member/wal/";
@@ -51,7 +51,7 @@ impl World {
         for (actor, slot) in self.members.iter().enumerate() {
             let is_shown = paths.iter().any(|path| slot.uses(&(machine, path.clone())));
             // Reading a directory must not fill a disk with limited space.
-            if is_shown && slot.process == Process::Running && slot.disk.has_room() {
+            if is_shown && slot.process == Process::Running && slot.disk.has_space() {
                 let (incarnation, input) = (slot.incarnation, Input::Commit);
                 let event = Event::Member { incarnation, from: None, input };
                 self.queue.push(at, Some(ActorId::Member(actor as u16)), event);
@@ -60,12 +60,12 @@ impl World {
         }
         match commits {
             true => self.queue.push(at + 1, None, Event::Read { host, call, paths }),
-            false => self.tell_data_dirs(time, host, call, paths),
+            false => self.reply_data_dirs(time, host, call, paths),
         }
     }
 
     /// Replies with the contents of each directory.
-    pub(crate) fn tell_data_dirs(
+    pub(crate) fn reply_data_dirs(
         &mut self,
         time: Micros,
         host: u16,
@@ -75,7 +75,7 @@ impl World {
         let machine = self.hosts[usize::from(host)].machine;
         self.members.iter_mut().for_each(|slot| slot.disk.settle());
         let read = |path: String| {
-            let (dir, is_log) = self.lies_in((machine, path.clone()));
+            let (dir, is_log) = self.resolve_data_dir((machine, path.clone()));
             let mut files = self.data_dir(&dir).map(Disk::seen).unwrap_or_default();
             if is_log {
                 files = without_prefix(files);
@@ -90,15 +90,15 @@ impl World {
         self.queue.push(at, Some(ActorId::Host(host)), Event::Host(input));
     }
 
-    pub(crate) fn data_dir(&self, dir: &Folder) -> Option<&Disk> {
+    pub(crate) fn data_dir(&self, dir: &DirKey) -> Option<&Disk> {
         let used = self.members.iter().find(|slot| slot.uses(dir)).map(|slot| &slot.disk);
         used.or_else(|| self.data_dirs.get(dir))
     }
 
     /// The data directory for a path, and whether the path is its separate WAL directory.
-    fn lies_in(&self, folder: Folder) -> (Folder, bool) {
+    fn resolve_data_dir(&self, folder: DirKey) -> (DirKey, bool) {
         let has_log =
-            |(dir, wal_dir): &(&Folder, &String)| (dir.0, *wal_dir) == (folder.0, &folder.1);
+            |(dir, wal_dir): &(&DirKey, &String)| (dir.0, *wal_dir) == (folder.0, &folder.1);
         match self.wal_dirs.iter().find(has_log) {
             Some((dir, _)) => (dir.clone(), true),
             None => (folder, false),
@@ -107,7 +107,7 @@ impl World {
 
     pub(crate) fn write_data_dir(&mut self, host: u16, written: DataDir) {
         let machine = self.hosts[usize::from(host)].machine;
-        let (dir, is_log) = self.lies_in((machine, written.path));
+        let (dir, is_log) = self.resolve_data_dir((machine, written.path));
         let mut files = written.files;
         if is_log || self.wal_dirs.contains_key(&dir) {
             let mut kept = self.data_dir(&dir).map(Disk::seen).unwrap_or_default();
@@ -160,7 +160,7 @@ impl World {
 
     /// Switches a member to another data directory or machine. The old directory keeps its
     /// contents.
-    pub(crate) fn use_data_dir(&mut self, actor: u16, dir: Folder) {
+    pub(crate) fn use_data_dir(&mut self, actor: u16, dir: DirKey) {
         let slot = &mut self.members[usize::from(actor)];
         if slot.uses(&dir) {
             return;

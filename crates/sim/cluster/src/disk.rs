@@ -208,7 +208,7 @@ impl Disk {
     }
 
     /// Sets the free space in bytes. `None` is unlimited.
-    pub(crate) fn set_room(&mut self, room_bytes: Option<u64>) {
+    pub(crate) fn set_capacity(&mut self, room_bytes: Option<u64>) {
         self.room_bytes = room_bytes;
     }
 
@@ -219,7 +219,7 @@ impl Disk {
     }
 
     /// Whether free space is unlimited.
-    pub(crate) fn has_room(&self) -> bool {
+    pub(crate) fn has_space(&self) -> bool {
         self.room_bytes.is_none()
     }
 
@@ -508,7 +508,7 @@ mod tests {
     #[test]
     fn a_full_disk_writes_a_prefix_and_returns_an_error() {
         let mut disk = Disk::default();
-        disk.set_room(Some(4));
+        disk.set_capacity(Some(4));
         assert_eq!(disk.issue(1, vec![append("wal", "one")]), Ok(()));
         let full = Err("write wal: no space left on device".to_string());
         assert_eq!(disk.issue(2, vec![append("wal", "two"), sync("wal")]), full);

@@ -71,7 +71,7 @@ impl World {
                 format!("its disk takes up to {latency_ms} ms for each operation")
             }
             DiskFault::Full { room_bytes } => {
-                slot.disk.set_room(Some(room_bytes));
+                slot.disk.set_capacity(Some(room_bytes));
                 format!("its disk has room for {room_bytes} more bytes")
             }
             DiskFault::Rot { .. } if slot.disk.durable_bits() == 0 => {
@@ -92,7 +92,7 @@ impl World {
             }
             DiskFault::Heal => {
                 slot.disk_latency_us = None;
-                slot.disk.set_room(None);
+                slot.disk.set_capacity(None);
                 slot.disk.heal_rot();
                 "its disk is well again".into()
             }
@@ -155,7 +155,7 @@ impl World {
 
     /// May crash a starting process between its first writes, before it sends any message. Its
     /// other outputs are then discarded. Returns whether it survives.
-    pub(crate) fn outlives_start(&mut self, time: Micros, actor: u16, outputs: &[Output]) -> bool {
+    pub(crate) fn survives_start(&mut self, time: Micros, actor: u16, outputs: &[Output]) -> bool {
         let percent = u64::from(self.options.crash_at_start_percent);
         let first = outputs.iter().find_map(|output| match output {
             Output::Disk { op: 0, ops } => Some(ops),
@@ -206,8 +206,8 @@ impl World {
         // Restart either before a rival's vote request arrives or after the election.
         let away_us = if draw(2, 4) == 0 { draw(3, 300_000) } else { draw(3, 3_000) };
         let back_us = dies_us + 1 + away_us;
-        let deeds = [(dies_us, Kind::Kill), (back_us, Kind::Start)];
-        for (at, kind) in deeds.into_iter().take(if is_run { 1 } else { 2 }) {
+        let actions = [(dies_us, Kind::Kill), (back_us, Kind::Start)];
+        for (at, kind) in actions.into_iter().take(if is_run { 1 } else { 2 }) {
             let action = Action::Member { kind, member: member.clone() };
             self.queue.push(at, None, Event::Act { action, origin: None });
         }

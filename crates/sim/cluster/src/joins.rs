@@ -54,10 +54,11 @@ impl World {
         };
         let (cluster_id, mut members) = (peer.cluster_id, peer.membership.clone());
         order::sort_by(&mut members, |one, other| one.id < other.id);
-        let id = own_place(&self.members[usize::from(actor)], &members).map_err(|why| {
-            let existing = existing(profile, cluster_id, &members);
-            format!("error validating peerURLs {existing}: {why}")
-        })?;
+        let id = validate_cluster_and_assign_id(&self.members[usize::from(actor)], &members)
+            .map_err(|why| {
+                let existing = existing(profile, cluster_id, &members);
+                format!("error validating peerURLs {existing}: {why}")
+            })?;
         if !self.is_compatible(time, actor, id, &members) {
             return Err("incompatible with current running cluster".into());
         }
@@ -80,7 +81,7 @@ impl World {
                 None => return Some(at),
                 Some(fault) => {
                     let error = fault.dialer.clone();
-                    self.tell_rejection(time, (actor, at), fault);
+                    self.log_rejection(time, (actor, at), fault);
                     error
                 }
             },
@@ -88,7 +89,7 @@ impl World {
         };
         if self.members[usize::from(actor)].joins {
             let news = MemberNews::Unanswered { question, peer, url: url.into(), error };
-            self.tell_news(time, actor, news);
+            self.notify_news(time, actor, news);
         }
         None
     }
@@ -166,7 +167,7 @@ impl World {
                 let is_too_high = cluster > to;
                 let (cluster, from, to) = (full(cluster), full(from), full(to));
                 let version = UnfitVersion { cluster, from, to, is_too_high };
-                self.tell_news(time, actor, MemberNews::Unfit { peer, version });
+                self.notify_news(time, actor, MemberNews::Unfit { peer, version });
                 return false;
             }
             is_known = true;
@@ -195,7 +196,10 @@ fn is_known_at(peer: &MemberSlot, url: &str) -> bool {
 
 /// `ValidateClusterAndAssignIDs`: `--initial-cluster` must match the existing members by peer URL.
 /// Returns the starting member's id.
-fn own_place(slot: &MemberSlot, existing: &[MemberInfo]) -> Result<u64, String> {
+fn validate_cluster_and_assign_id(
+    slot: &MemberSlot,
+    existing: &[MemberInfo],
+) -> Result<u64, String> {
     let config = &slot.config;
     let token = &config.initial_cluster_token;
     let mut local: Vec<(u64, &str, &[String])> = config
@@ -221,7 +225,7 @@ fn own_place(slot: &MemberSlot, existing: &[MemberInfo]) -> Result<u64, String> 
             })?;
             id = if name == config.name { Some(member.id) } else { id };
         }
-        return id.ok_or_else(|| stranger(config));
+        return id.ok_or_else(|| missing_name_error(config));
     }
     for member in existing {
         let mut why = String::new();
@@ -237,11 +241,11 @@ fn own_place(slot: &MemberSlot, existing: &[MemberInfo]) -> Result<u64, String> 
         };
         id = if *name == config.name { Some(member.id) } else { id };
     }
-    id.ok_or_else(|| stranger(config))
+    id.ok_or_else(|| missing_name_error(config))
 }
 
 /// The error for a member that is missing from its own `--initial-cluster`.
-fn stranger(config: &MemberConfig) -> String {
+fn missing_name_error(config: &MemberConfig) -> String {
     format!("couldn't find local name {:?} in the initial cluster configuration", config.name)
 }
 

@@ -3,7 +3,7 @@
 use member::Input;
 
 use crate::MemberEnd;
-use crate::checkers::Sight;
+use crate::checkers::Observation;
 use crate::queue::Event;
 use crate::{ActorId, HostInput, Micros, World};
 
@@ -81,7 +81,7 @@ impl World {
         self.break_calls_to(time, ActorId::Host(host));
         let own = self.host_calls.range((host, 0)..=(host, u64::MAX));
         for call in own.map(|((_, call), _)| *call).collect::<Vec<_>>() {
-            self.checkers.saw(time, Sight::GaveUp { call: (host, call) });
+            self.checkers.saw(time, Observation::GaveUp { call: (host, call) });
             self.cancel_call(time, host, call);
         }
     }

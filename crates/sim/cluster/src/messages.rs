@@ -59,14 +59,14 @@ impl World {
         let to = if self.has_network() { self.peer_by_url(from, to_id).or(known) } else { known };
         let Some(to) = to else {
             if let Some(other) = self.listens_instead(from, to_id) {
-                self.refuse_stranger(time, from, other);
+                self.refuse_other_cluster(time, from, other);
             }
             return;
         };
         let from_id = self.members[usize::from(from)].id;
         let (source, target) = (ActorId::Member(from), ActorId::Member(to));
-        if self.are_strangers(from, to) {
-            return self.refuse_stranger(time, from, to);
+        if self.in_different_clusters(from, to) {
+            return self.refuse_other_cluster(time, from, to);
         }
         let is_there = (!self.has_network() || self.peer_by_url(from, to_id) == Some(to))
             && self.is_linked(time, from, to);
@@ -136,7 +136,7 @@ impl World {
     }
 
     /// Whether the two members are known to belong to different clusters.
-    fn are_strangers(&self, from: u16, to: u16) -> bool {
+    fn in_different_clusters(&self, from: u16, to: u16) -> bool {
         let [from, to] = [from, to].map(|at| self.members[usize::from(at)].cluster_id);
         from != 0 && to != 0 && from != to
     }
@@ -148,13 +148,13 @@ impl World {
             slot.process.is_alive() && slot.config.peer_urls() == known.peer_urls
         };
         let other = self.members.iter().position(listens)? as u16;
-        self.are_strangers(from, other).then_some(other)
+        self.in_different_clusters(from, other).then_some(other)
     }
 
     /// rafthttp checks the cluster id of every connection and rejects other clusters.
-    fn refuse_stranger(&mut self, time: Micros, from: u16, to: u16) {
+    fn refuse_other_cluster(&mut self, time: Micros, from: u16, to: u16) {
         let slot = &mut self.members[usize::from(to)];
-        if slot.strangers.insert(from) {
+        if slot.mismatched_peers.insert(from) {
             let name = slot.name.clone();
             let other = &self.members[usize::from(from)];
             let (theirs, ours) = (other.cluster_id, self.members[usize::from(to)].cluster_id);
@@ -163,19 +163,23 @@ impl World {
                 other.name
             );
             self.log.act(time, &name, &text);
-            self.tell_strangers(time, from, to);
+            self.log_cluster_id_mismatch(time, from, to);
         }
     }
 
     /// Logs a cluster id mismatch on both sides.
-    fn tell_strangers(&mut self, time: Micros, refused: u16, by: u16) {
+    fn log_cluster_id_mismatch(&mut self, time: Micros, refused: u16, by: u16) {
         for (at, other, is_refused) in [(by, refused, false), (refused, by, true)] {
             let slot = &self.members[usize::from(other)];
             let release = slot.config.release.unwrap_or(slot.config.profile.release());
             let peer = Stranger { id: slot.id, cluster_id: slot.cluster_id, release };
             let slot = &self.members[usize::from(at)];
             let (id, cluster_id) = (slot.id, slot.cluster_id);
-            self.tell_news(time, at, MemberNews::OtherCluster { id, cluster_id, peer, is_refused });
+            self.notify_news(
+                time,
+                at,
+                MemberNews::OtherCluster { id, cluster_id, peer, is_refused },
+            );
         }
     }
 
@@ -196,12 +200,12 @@ impl World {
         };
         self.call_flight(time, from, host, MessageKind::Reply, result.is_err(), arrives_us, lost);
         let reply = Event::Host(HostInput::Reply { call: open.host_call, result });
-        self.on_its_way(from, host, (!lost).then_some(arrives_us), reply);
+        self.deliver_or_hold(from, host, (!lost).then_some(arrives_us), reply);
     }
 
     /// Schedules delivery on a connection. Data blocked by a partition is held and, as with TCP
     /// retransmission, delivered in order once the partition heals.
-    pub(crate) fn on_its_way(
+    pub(crate) fn deliver_or_hold(
         &mut self,
         from: ActorId,
         to: ActorId,
@@ -221,7 +225,7 @@ impl World {
                 Fate::Arrives(at) | Fate::Twice(at, _) => Some(at),
                 Fate::Lost(_) => None,
             };
-            self.on_its_way(from, to, arrives_us, event);
+            self.deliver_or_hold(from, to, arrives_us, event);
         }
     }
 
@@ -289,7 +293,7 @@ impl World {
                 Event::Host(question.for_host(call, from, at))
             }
         };
-        self.on_its_way(source, target, (!lost).then_some(arrives_us), event);
+        self.deliver_or_hold(source, target, (!lost).then_some(arrives_us), event);
         match target {
             ActorId::Member(member) => Some(member),
             ActorId::Host(_) => None,
@@ -336,7 +340,7 @@ impl World {
             (_, Sent::Host(input)) => Event::Host(input),
             (ActorId::Host(_), Sent::Member(_)) => return,
         };
-        self.on_its_way(source, target, arrives_us, event);
+        self.deliver_or_hold(source, target, arrives_us, event);
     }
 
     /// Sends a stream response to the client.
@@ -357,7 +361,7 @@ impl World {
         self.call_flight(time, from, host, MessageKind::Reply, false, arrives_us, lost);
         for message in self.tamper_message(message) {
             let input = Event::Host(HostInput::Message { call: host_call, message });
-            self.on_its_way(from, host, (!lost).then_some(arrives_us), input);
+            self.deliver_or_hold(from, host, (!lost).then_some(arrives_us), input);
         }
     }
 
@@ -442,6 +446,6 @@ fn call_of(event: &Event) -> Option<(CallId, bool)> {
 }
 
 /// Clears the metadata that only the listener may set, such as the certificate's common name.
-pub(crate) fn nameless(metadata: Metadata) -> Metadata {
+pub(crate) fn without_listener_metadata(metadata: Metadata) -> Metadata {
     Metadata { common_name: None, at_metrics: false, ..metadata }
 }

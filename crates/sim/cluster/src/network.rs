@@ -96,22 +96,22 @@ impl Network {
         let link = self.links.entry((from, to)).or_default();
         link.number += 1;
         let (who, number) = (link_word(from, to), link.number);
-        let chance =
+        let rng =
             |purpose, ppm| ppm > 0 && draw_range(seed, purpose, who, number, 0, 1_000_000) < ppm;
         let mut arrives = now + options.latency_us;
         if options.jitter_us > 0 {
             arrives += draw_range(seed, Purpose::Latency, who, number, 0, options.jitter_us + 1);
         }
-        if link.cut || chance(Purpose::Loss, options.loss_ppm) {
+        if link.cut || rng(Purpose::Loss, options.loss_ppm) {
             return Fate::Lost(now + options.latency_us / 2);
         }
-        if chance(Purpose::Reorder, options.reorder_ppm) {
+        if rng(Purpose::Reorder, options.reorder_ppm) {
             arrives += 3 * options.latency_us;
         } else {
             arrives = arrives.max(link.last_arrival_us);
             link.last_arrival_us = arrives;
         }
-        if chance(Purpose::Duplicate, options.duplicate_ppm) {
+        if rng(Purpose::Duplicate, options.duplicate_ppm) {
             return Fate::Twice(arrives, arrives + options.latency_us);
         }
         Fate::Arrives(arrives)

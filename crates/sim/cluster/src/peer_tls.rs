@@ -18,7 +18,7 @@ use crate::{MemberNews, Micros, World};
 use actor::authority;
 
 /// Retry interval after a rejected connection.
-const AGAIN_US: Micros = 1_000_000;
+const RETRY_US: Micros = 1_000_000;
 
 /// The last known state of the connection between two members.
 #[derive(Clone, Debug, Default)]
@@ -75,13 +75,13 @@ impl World {
         });
         link.incarnations = incarnations;
         link.is_up = faults.iter().any(|(.., fault)| fault.is_none());
-        link.again_us = time + AGAIN_US;
+        link.again_us = time + RETRY_US;
         for (dialer, listener, fault) in faults {
             let Some(fault) = fault else { continue };
             let said = format!("{dialer} {}", fault.dialer);
             if !link.said.contains(&said) {
                 link.said.push(said);
-                self.tell_fault(time, (dialer, listener), fault);
+                self.log_fault(time, (dialer, listener), fault);
             }
         }
         let is_up = link.is_up;
@@ -105,17 +105,17 @@ impl World {
         }
     }
 
-    fn tell_fault(&mut self, time: Micros, (dialer, listener): (u16, u16), fault: Fault) {
+    fn log_fault(&mut self, time: Micros, (dialer, listener): (u16, u16), fault: Fault) {
         let peer = self.members[usize::from(listener)].id;
         if !fault.dialer.is_empty() {
             let error = fault.dialer.clone();
-            self.tell_news(time, dialer, MemberNews::Unreachable { peer, error });
+            self.notify_news(time, dialer, MemberNews::Unreachable { peer, error });
         }
-        self.tell_rejection(time, (dialer, listener), fault);
+        self.log_rejection(time, (dialer, listener), fault);
     }
 
     /// Logs the rejection on the listener's side.
-    pub(crate) fn tell_rejection(
+    pub(crate) fn log_rejection(
         &mut self,
         time: Micros,
         (dialer, listener): (u16, u16),
@@ -128,7 +128,7 @@ impl World {
             let (ips, names) = fault.shown.map_or_else(Default::default, |shown| {
                 (shown.ip_addresses.iter().map(ToString::to_string).collect(), shown.dns_names)
             });
-            self.tell_news(time, listener, MemberNews::Rejected { address, ips, names, error });
+            self.notify_news(time, listener, MemberNews::Rejected { address, ips, names, error });
         }
     }
 
@@ -168,8 +168,8 @@ impl World {
         let host = authority.rsplit_once(':').map_or(authority, |(host, _)| host);
         let own = dialer.peer_tls.as_ref().and_then(|tls| tls.files.as_ref());
         // A member with a self-generated certificate does not verify its peers.
-        let is_careless = dialer.peer_tls.as_ref().is_some_and(|tls| tls.files.is_none());
-        if !is_careless {
+        let skips_verification = dialer.peer_tls.as_ref().is_some_and(|tls| tls.files.is_none());
+        if !skips_verification {
             let chain = tls.files.as_ref().and_then(chain).unwrap_or_default();
             let roots = own.map(roots).unwrap_or_default();
             let (now_s, usage) = (self.clock_s(time, from), ExtKeyUsage::ServerAuth);

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::Micros;
 use crate::PeerTls;
-use crate::data_dirs::Folder;
+use crate::data_dirs::DirKey;
 use crate::disk::Disk;
 use crate::peer_tls::Link;
 use crate::trace::ActorTrace;
@@ -84,7 +84,7 @@ pub(crate) struct MemberSlot {
     /// When the last disk operation completes.
     pub(crate) disk_free_us: Micros,
     /// The process started on a corrupt disk and has not reported anything yet.
-    pub(crate) over_rot: bool,
+    pub(crate) started_on_corrupt_disk: bool,
     /// Its disk is permanently lost, so it must not start under this id again.
     pub(crate) disk_is_lost: bool,
     /// Input that arrived while it was paused.
@@ -102,7 +102,7 @@ pub(crate) struct MemberSlot {
     pub(crate) cluster_id: u64,
     pub(crate) cluster_version: ClusterVersion,
     /// Members of other clusters whose messages it refused since its start.
-    pub(crate) strangers: std::collections::BTreeSet<u16>,
+    pub(crate) mismatched_peers: std::collections::BTreeSet<u16>,
     /// Path of its data directory on its machine. Empty if none was set.
     pub(crate) data_dir: String,
     /// Files that a program wrote to its data directory while it was running.
@@ -115,7 +115,7 @@ pub(crate) struct MemberSlot {
 
 impl MemberSlot {
     /// Whether this is its data directory.
-    pub(crate) fn uses(&self, (machine, path): &Folder) -> bool {
+    pub(crate) fn uses(&self, (machine, path): &DirKey) -> bool {
         self.machine == *machine && self.data_dir == *path
     }
 
@@ -154,7 +154,7 @@ impl MemberSlot {
             disk_latency_us: None,
             disk_ops: 0,
             disk_free_us: 0,
-            over_rot: false,
+            started_on_corrupt_disk: false,
             disk_is_lost: false,
             backlog: Vec::new(),
             facts: Facts::default(),
@@ -165,7 +165,7 @@ impl MemberSlot {
             remotes: BTreeMap::new(),
             cluster_id: 0,
             cluster_version: ClusterVersion::default(),
-            strangers: Default::default(),
+            mismatched_peers: Default::default(),
             data_dir: String::new(),
             next_files: None,
             owner: None,

@@ -33,7 +33,7 @@ fn connected(local: Socket, peer: Socket, owner: SocketOwner) -> OpenSocket {
 }
 
 impl World {
-    pub(crate) fn tell_sockets(&mut self, time: Micros, host: u16, call: u64) {
+    pub(crate) fn reply_sockets(&mut self, time: Micros, host: u16, call: u64) {
         let input = HostInput::Sockets { call, sockets: self.sockets(host) };
         let at = time + self.options.network.latency_us;
         self.queue.push(at, Some(ActorId::Host(host)), crate::queue::Event::Host(input));

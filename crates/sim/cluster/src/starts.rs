@@ -4,7 +4,7 @@
 use frame::{Action, Kind};
 use member::{Input, MemberConfig, MemberInfo};
 
-use crate::data_dirs::Folder;
+use crate::data_dirs::DirKey;
 use crate::disk::Disk;
 use crate::queue::Event;
 use crate::slot::{Listens, MemberSlot};
@@ -38,7 +38,7 @@ impl World {
         start: MemberStart,
     ) {
         if let Err(end) = self.try_start_member(time, host, process, start) {
-            self.tell_end(time, (host, process), end);
+            self.notify_end(time, (host, process), end);
         }
     }
 
@@ -120,7 +120,7 @@ impl World {
     }
 
     /// Whether the member about to start has an existing WAL.
-    fn has_log(&self, dir: &Folder, start: &MemberStart) -> bool {
+    fn has_log(&self, dir: &DirKey, start: &MemberStart) -> bool {
         let is_known = self.wal_dirs.get(dir) == start.wal_dir.as_ref();
         match &start.wal_dir {
             Some(wal_dir) if !is_known => {
@@ -147,7 +147,7 @@ impl World {
     /// Picks the slot for a starting member: that of a stopped member with the same directory or
     /// name, or else a new one. As in etcd, two running members may share a name. The lab then
     /// appends the port to the second one's.
-    fn place_of(&mut self, dir: &Folder, start: &MemberStart) -> u16 {
+    fn place_of(&mut self, dir: &DirKey, start: &MemberStart) -> u16 {
         let name = &start.config.name;
         let gone = |slot: &&MemberSlot| !slot.process.is_alive();
         let find = |is_it: &dyn Fn(&MemberSlot) -> bool| {
@@ -198,7 +198,7 @@ impl World {
     }
 
     /// Notifies the owning host that a member was paused or resumed.
-    pub(crate) fn tell_paused(&mut self, time: Micros, actor: u16, is_paused: bool) {
+    pub(crate) fn notify_paused(&mut self, time: Micros, actor: u16, is_paused: bool) {
         let Some((host, process)) = self.members[usize::from(actor)].owner else { return };
         let input = HostInput::MemberPaused { process, is_paused };
         self.queue.push(time, Some(ActorId::Host(host)), Event::Host(input));
@@ -206,7 +206,7 @@ impl World {
 
     /// Notifies the owning program once the member knows a leader and has published its client
     /// URLs.
-    pub(crate) fn tell_ready(&mut self, time: Micros, actor: u16) {
+    pub(crate) fn notify_ready(&mut self, time: Micros, actor: u16) {
         let slot = &mut self.members[usize::from(actor)];
         let is_known = |member: &MemberInfo| member.id == slot.id && !member.client_urls.is_empty();
         let is_ready = slot.facts.leader != 0 && slot.membership.iter().any(is_known);
@@ -215,10 +215,10 @@ impl World {
         }
         slot.is_ready = true;
         let news = MemberNews::Ready { id: slot.id, cluster_id: slot.cluster_id };
-        self.tell_news(time, actor, news);
+        self.notify_news(time, actor, news);
     }
 
-    pub(crate) fn tell_news(&mut self, time: Micros, actor: u16, news: MemberNews) {
+    pub(crate) fn notify_news(&mut self, time: Micros, actor: u16, news: MemberNews) {
         let Some((host, process)) = self.members[usize::from(actor)].owner else { return };
         let at = time + self.options.network.latency_us;
         let input = HostInput::MemberSaid { process, news };
@@ -226,13 +226,13 @@ impl World {
     }
 
     /// Notifies the owning program that its member has ended.
-    pub(crate) fn tell_owner(&mut self, time: Micros, actor: u16, end: MemberEnd) {
+    pub(crate) fn notify_owner(&mut self, time: Micros, actor: u16, end: MemberEnd) {
         if let Some(owner) = self.members[usize::from(actor)].owner.take() {
-            self.tell_end(time, owner, end);
+            self.notify_end(time, owner, end);
         }
     }
 
-    fn tell_end(&mut self, time: Micros, (host, process): (u16, u64), end: MemberEnd) {
+    fn notify_end(&mut self, time: Micros, (host, process): (u16, u64), end: MemberEnd) {
         let at = time + self.options.network.latency_us;
         let input = HostInput::MemberEnded { process, end };
         self.queue.push(at, Some(ActorId::Host(host)), Event::Host(input));

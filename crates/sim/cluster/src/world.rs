@@ -18,7 +18,7 @@ use member::{CallId, Input, MemberConfig, PeerConfig};
 use serde::{Deserialize, Serialize};
 
 use crate::checkers::{Checkers, Tally};
-use crate::data_dirs::Folder;
+use crate::data_dirs::DirKey;
 use crate::disk::Disk;
 use crate::disk_faults::DiskTally;
 use crate::events::EventLog;
@@ -143,9 +143,9 @@ pub struct World {
     pub(crate) members: Vec<MemberSlot>,
     pub(crate) hosts: Vec<HostSlot>,
     /// Data directories that no member uses now.
-    pub(crate) data_dirs: BTreeMap<Folder, Disk>,
+    pub(crate) data_dirs: BTreeMap<DirKey, Disk>,
     /// The separate WAL directory of a data directory (`--wal-dir`).
-    pub(crate) wal_dirs: BTreeMap<Folder, String>,
+    pub(crate) wal_dirs: BTreeMap<DirKey, String>,
     pub(crate) calls: BTreeMap<CallId, OpenCall>,
     /// The same calls by (host, the host's own number).
     pub(crate) host_calls: BTreeMap<(u16, u64), CallId>,
@@ -164,7 +164,7 @@ pub struct World {
     pub(crate) votes: u64,
     pub(crate) tampering: Tampering,
     /// Number of losses already in the event log.
-    losses_told: usize,
+    losses_logged: usize,
 }
 
 /// A `lab` command that is answered once members are healthy.
@@ -199,7 +199,7 @@ impl World {
             disk_tally: DiskTally::default(),
             votes: 0,
             tampering: Tampering::default(),
-            losses_told: 0,
+            losses_logged: 0,
         }
     }
 

@@ -11,7 +11,7 @@ use crate::model::{Event, Old, State, Stored, View, bounds, range_in};
 use crate::request::{RangeAnswer, RangeRequest, Request, Response};
 
 /// A key's value from a revision on. `None` means that it was deleted.
-type Lived = (i64, Option<Stored>);
+type Version = (i64, Option<Stored>);
 
 /// The keys at every revision from [`Past::oldest`] on.
 #[derive(Clone, Debug)]
@@ -19,7 +19,7 @@ pub struct Past {
     oldest: i64,
     newest: i64,
     /// Oldest first; at most the first is older than [`Past::oldest`].
-    keys: BTreeMap<Bytes, VecDeque<Lived>>,
+    keys: BTreeMap<Bytes, VecDeque<Version>>,
     /// Which key changed at which revision, for those that can still be forgotten.
     changes: VecDeque<(i64, Bytes)>,
 }

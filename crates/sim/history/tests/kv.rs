@@ -13,7 +13,7 @@ use history::request::{Answer, Op, PutRequest, RangeRequest, Request, Response};
 use proptest::prelude::*;
 
 use crate::support::naive::Naive;
-use crate::support::simulated::{Chance, Fed, feed, history, is_range};
+use crate::support::simulated::{Fed, SplitMix64, feed, history, is_range};
 
 /// Revisions that no history here reaches.
 const ALL: u32 = 1_000_000;
@@ -98,10 +98,10 @@ fn set_response(fed: &mut [Fed], place: usize, change: impl FnOnce(&mut Response
     }
 }
 
-type Spoil = fn(&mut Chance, &mut Vec<Fed>, &Naive) -> Option<()>;
+type Spoil = fn(&mut SplitMix64, &mut Vec<Fed>, &Naive) -> Option<()>;
 
 /// A read shows a revision older than one that was acknowledged before it began.
-fn stale_read(chance: &mut Chance, fed: &mut Vec<Fed>, store: &Naive) -> Option<()> {
+fn stale_read(chance: &mut SplitMix64, fed: &mut Vec<Fed>, store: &Naive) -> Option<()> {
     let reads: Vec<Read> = reads(fed).into_iter().filter(|read| read.floor > 1).collect();
     let read = chance.pick(&reads)?;
     let old = 1 + chance.below(read.floor as u64 - 1) as i64;
@@ -111,7 +111,7 @@ fn stale_read(chance: &mut Chance, fed: &mut Vec<Fed>, store: &Naive) -> Option<
 }
 
 /// A read returns the right revision with the contents of an older one.
-fn stale_content(chance: &mut Chance, fed: &mut Vec<Fed>, store: &Naive) -> Option<()> {
+fn stale_content(chance: &mut SplitMix64, fed: &mut Vec<Fed>, store: &Naive) -> Option<()> {
     let reads = reads(fed);
     let read = chance.pick(&reads)?;
     let right = store.range_at(read.revision, &read.range).answer;
@@ -123,7 +123,7 @@ fn stale_content(chance: &mut Chance, fed: &mut Vec<Fed>, store: &Naive) -> Opti
 }
 
 /// A read returns a revision that was applied only after it had returned.
-fn read_of_the_future(chance: &mut Chance, fed: &mut Vec<Fed>, store: &Naive) -> Option<()> {
+fn read_of_the_future(chance: &mut SplitMix64, fed: &mut Vec<Fed>, store: &Naive) -> Option<()> {
     let reads = reads(fed);
     let read = chance.pick(&reads)?;
     let mut then = Naive::new();
@@ -142,7 +142,7 @@ fn read_of_the_future(chance: &mut Chance, fed: &mut Vec<Fed>, store: &Naive) ->
 }
 
 /// A stale read shows a state that never was.
-fn stale_read_of_nothing(chance: &mut Chance, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
+fn stale_read_of_nothing(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
     let serializable = |op: &OpId| matches!(request_of(fed, *op), Some(Request::Kv(Op::Range(range))) if range.serializable);
     let places: Vec<usize> = (0..fed.len())
         .filter(
@@ -158,13 +158,13 @@ fn stale_read_of_nothing(chance: &mut Chance, fed: &mut Vec<Fed>, _: &Naive) -> 
     Some(())
 }
 
-fn lost_write(chance: &mut Chance, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
+fn lost_write(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
     let all = acknowledged(fed);
     fed.remove(chance.pick(&all)?.applied);
     Some(())
 }
 
-fn duplicate_apply(chance: &mut Chance, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
+fn duplicate_apply(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
     let all = acknowledged(fed);
     let put = chance.pick(&all)?;
     let after = put.applied + 1 + chance.below((fed.len() - put.applied) as u64) as usize;
@@ -173,7 +173,7 @@ fn duplicate_apply(chance: &mut Chance, fed: &mut Vec<Fed>, _: &Naive) -> Option
 }
 
 /// A lost write that is applied twice.
-fn duplicate_lost(chance: &mut Chance, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
+fn duplicate_lost(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
     let lost: Vec<&Request> = fed
         .iter()
         .filter_map(|f| if let Fed::Lost(op) = f { request_of(fed, *op) } else { None })
@@ -186,7 +186,7 @@ fn duplicate_lost(chance: &mut Chance, fed: &mut Vec<Fed>, _: &Naive) -> Option<
 }
 
 /// Two acknowledged writes, the second begun after the first had returned, change places.
-fn reordered_writes(chance: &mut Chance, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
+fn reordered_writes(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
     let all = acknowledged(fed);
     let mut pairs = Vec::new();
     for first in &all {
@@ -198,7 +198,7 @@ fn reordered_writes(chance: &mut Chance, fed: &mut Vec<Fed>, _: &Naive) -> Optio
     Some(())
 }
 
-fn wrong_prev(chance: &mut Chance, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
+fn wrong_prev(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
     let with_prev: Vec<usize> = (0..fed.len())
         .filter(|place| {
             let Fed::Returned(_, response) = &fed[*place] else { return false };
@@ -219,7 +219,7 @@ fn wrong_prev(chance: &mut Chance, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> 
     Some(())
 }
 
-fn wrong_revision(chance: &mut Chance, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
+fn wrong_revision(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
     let all = acknowledged(fed);
     let place = chance.pick(&all)?.returned;
     let by = if chance.below(2) == 0 { 1 } else { -1 };
@@ -227,7 +227,7 @@ fn wrong_revision(chance: &mut Chance, fed: &mut Vec<Fed>, _: &Naive) -> Option<
     Some(())
 }
 
-fn wrong_branch(chance: &mut Chance, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
+fn wrong_branch(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
     let txns: Vec<usize> = (0..fed.len())
         .filter(|place| {
             let Fed::Returned(_, response) = &fed[*place] else { return false };
@@ -244,7 +244,7 @@ fn wrong_branch(chance: &mut Chance, fed: &mut Vec<Fed>, _: &Naive) -> Option<()
 }
 
 /// A write that was reported as rejected takes effect.
-fn refused_and_applied(chance: &mut Chance, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
+fn refused_and_applied(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
     let all = acknowledged(fed);
     let place = chance.pick(&all)?.returned;
     let Fed::Returned(op, _) = fed[place] else { return None };
@@ -253,7 +253,7 @@ fn refused_and_applied(chance: &mut Chance, fed: &mut Vec<Fed>, _: &Naive) -> Op
 }
 
 /// An entry that no client requested.
-fn phantom_write(chance: &mut Chance, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
+fn phantom_write(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
     let put = PutRequest { key: "k1".into(), value: "phantom".into(), ..Default::default() };
     let place = chance.below(fed.len() as u64 + 1) as usize;
     fed.insert(place, Fed::Applied(Request::Kv(Op::Put(put))));
@@ -261,7 +261,7 @@ fn phantom_write(chance: &mut Chance, fed: &mut Vec<Fed>, _: &Naive) -> Option<(
 }
 
 /// A write is acknowledged before it is applied.
-fn early_acknowledgement(chance: &mut Chance, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
+fn early_acknowledgement(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
     let all = acknowledged(fed);
     let put = chance.pick(&all)?;
     let returned = fed.remove(put.returned);
@@ -270,7 +270,7 @@ fn early_acknowledgement(chance: &mut Chance, fed: &mut Vec<Fed>, _: &Naive) -> 
 }
 
 /// A write took effect before its client asked.
-fn applied_before_asked(chance: &mut Chance, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
+fn applied_before_asked(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
     let all = acknowledged(fed);
     let put = chance.pick(&all)?;
     let applied = fed.remove(put.applied);
@@ -317,7 +317,7 @@ fn every_injected_corruption_is_found() {
     let mut planted: BTreeMap<&str, u32> = BTreeMap::new();
     for seed in 0..300 {
         for (name, spoil) in SPOILS {
-            let mut chance = Chance(seed ^ 0x5eed);
+            let mut chance = SplitMix64(seed ^ 0x5eed);
             let (mut fed, store) = history(seed, 200, 1 + (seed % 7) as u32, false);
             if spoil(&mut chance, &mut fed, &store).is_some() {
                 let checker = feed(&fed, ALL);
@@ -357,7 +357,7 @@ fn operations(fed: &[Fed]) -> Vec<Operation<Request, Response>> {
 fn histories_that_the_search_rejects_are_rejected() {
     let (mut impossible, mut possible, mut flagged) = (0, 0, 0);
     for seed in 0..1500 {
-        let mut chance = Chance(seed ^ 0xface);
+        let mut chance = SplitMix64(seed ^ 0xface);
         let (mut fed, store) = history(seed, 40, 4, true);
         let verdict = check(&Etcd, &operations(&fed), 200_000);
         assert_eq!(verdict, Verdict::Linearizable, "seed {seed}: {fed:#?}");

@@ -107,7 +107,7 @@ impl InProcess {
         for event in self.lab.take_events() {
             match event {
                 LabEvent::MemberStarted { actor } => {
-                    self.make_room(actor);
+                    self.ensure_actor_slot(actor);
                     self.members[usize::from(actor)] = Some(Member::new());
                     if let Some(recorded) = &mut self.recorded {
                         recorded[usize::from(actor)].clear();
@@ -124,7 +124,7 @@ impl InProcess {
     }
 
     /// Members can be added at any time.
-    fn make_room(&mut self, actor: u16) {
+    fn ensure_actor_slot(&mut self, actor: u16) {
         let count = self.members.len().max(usize::from(actor) + 1);
         self.members.resize_with(count, || None);
         self.last.resize_with(count, MemberStatus::default);

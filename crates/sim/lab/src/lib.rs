@@ -12,6 +12,7 @@ mod case_pki;
 mod clients;
 #[cfg(feature = "host")]
 mod conform;
+mod consoles;
 #[cfg(feature = "host")]
 mod drills;
 mod in_process;
@@ -19,7 +20,6 @@ mod load;
 mod machines;
 mod pace;
 mod script;
-mod seats;
 mod session;
 #[cfg(feature = "host")]
 mod sim;

@@ -12,8 +12,8 @@ use host::Host;
 use member::{MemberConfig, MemberStatus, PeerConfig, Profile};
 
 use crate::clients::SimulatedClients;
+use crate::consoles::{ConsoleId, ConsoleTracker};
 use crate::machines::{self, Machine};
-use crate::seats::{Seat, Seats};
 use crate::{Micros, PutLoad};
 
 /// Unix time of virtual time zero: 2026-01-01T00:00:00Z.
@@ -93,7 +93,7 @@ pub struct Lab {
     options: SessionOptions,
     pub(crate) world: World,
     machines: Vec<Machine>,
-    seats: Seats,
+    consoles: ConsoleTracker,
     load: Option<(u16, PutLoad)>,
     clients: Option<(u16, Box<dyn SimulatedClients>)>,
     next_exec: u64,
@@ -156,7 +156,7 @@ impl Lab {
         let mut lab = Lab {
             world,
             machines,
-            seats: Seats::default(),
+            consoles: ConsoleTracker::default(),
             load: None,
             clients: None,
             next_exec: 0,
@@ -245,51 +245,51 @@ impl Lab {
     /// Enters a line at a console: that of a machine, by its name, or another of its consoles, as in
     /// `controller-0:1`. Output and end come as events with the number returned.
     pub fn exec(&mut self, host: &str, line: &str) -> Result<u64, String> {
-        let began = self.seat_named(host)?;
+        let began = self.console_named(host)?;
         let what = What::Exec { host: host.into(), line: line.into() };
         self.record.push(Recorded { time_us: self.world.now(), what });
         self.next_exec += 1;
         self.outputs.insert(self.next_exec, Vec::new());
         self.entered_us.insert(self.next_exec, self.world.now());
-        self.seats.enter(self.next_exec, began);
+        self.consoles.enter(self.next_exec, began);
         if let Some(step) = &mut self.step {
             step.entered(self.next_exec, line);
         }
-        self.tell_seat(began, HostInput::Exec { exec: self.next_exec, line: line.into() });
+        self.send_to_console(began, HostInput::Exec { exec: self.next_exec, line: line.into() });
         Ok(self.next_exec)
     }
 
     /// Ctrl-C at a console.
     pub fn interrupt(&mut self, host: &str) -> Result<(), String> {
-        let began = self.seat_named(host)?;
+        let began = self.console_named(host)?;
         let what = What::Interrupt { host: host.into() };
         self.record.push(Recorded { time_us: self.world.now(), what });
-        self.tell_seat(began, HostInput::Interrupt);
+        self.send_to_console(began, HostInput::Interrupt);
         Ok(())
     }
 
     /// Ctrl-D on an empty line of a console.
     pub fn end_of_input(&mut self, host: &str) -> Result<(), String> {
-        let began = self.seat_named(host)?;
+        let began = self.console_named(host)?;
         let what = What::EndOfInput { host: host.into() };
         self.record.push(Recorded { time_us: self.world.now(), what });
-        self.tell_seat(began, HostInput::EndOfInput);
+        self.send_to_console(began, HostInput::EndOfInput);
         Ok(())
     }
 
     /// The editor that [`LabEvent::Edit`] opened was closed; without a text nothing is saved.
     pub fn edited(&mut self, host: &str, edit: u64, text: Option<String>) -> Result<(), String> {
-        let began = self.seat_named(host)?;
+        let began = self.console_named(host)?;
         let what = What::Edited { host: host.into(), edit, text: text.clone() };
         self.record.push(Recorded { time_us: self.world.now(), what });
         let text = text.map(|text| text.into_bytes().into());
-        let (machine, _) = self.seats.present(began);
+        let (machine, _) = self.consoles.present(began);
         self.world.tell_host(machine, HostInput::Edited { edit, text });
         Ok(())
     }
 
     /// The console that a text names.
-    fn seat_named(&self, host: &str) -> Result<Seat, String> {
+    fn console_named(&self, host: &str) -> Result<ConsoleId, String> {
         let (name, console) = match host.rsplit_once(':') {
             Some((name, console)) => (name, console.parse::<u16>().ok()),
             None => (host, Some(0)),
@@ -303,8 +303,8 @@ impl Lab {
     }
 
     /// Sends input to the current console of the user who started at `began`.
-    fn tell_seat(&mut self, began: Seat, input: HostInput) {
-        let (machine, console) = self.seats.present(began);
+    fn send_to_console(&mut self, began: ConsoleId, input: HostInput) {
+        let (machine, console) = self.consoles.present(began);
         let input = match console {
             0 => input,
             console => HostInput::At { console, input: Box::new(input) },
@@ -403,20 +403,20 @@ impl Lab {
     fn take_console(&mut self, output: HostOutput) {
         let event = match output {
             HostOutput::Print { exec, stderr, text } => {
-                let exec = self.seats.heir(exec);
+                let exec = self.consoles.output_owner(exec);
                 if let Some(output) = self.outputs.get_mut(&exec) {
                     output.extend_from_slice(&text);
                 }
                 LabEvent::Output { exec, stderr, text: to_text(&text) }
             }
             HostOutput::Done { exec, code } => {
-                let exec = self.seats.end(exec);
+                let exec = self.consoles.end(exec);
                 self.done(exec, code)
             }
             HostOutput::Follow { exec, machine, console } => {
                 let at = self.machines.iter().position(|it| it.name == machine);
                 let to = (at.unwrap_or_default() as u16, console);
-                if !self.seats.follow(exec, to) {
+                if !self.consoles.follow(exec, to) {
                     return;
                 }
                 // There is a prompt again, and the next line may be entered.
@@ -424,7 +424,7 @@ impl Lab {
                 self.outputs.insert(exec, Vec::new());
                 event
             }
-            HostOutput::Left { exec } => return self.seats.leave(exec),
+            HostOutput::Left { exec } => return self.consoles.leave(exec),
             HostOutput::Unfinished { exec } => {
                 if let Some(step) = &mut self.step {
                     step.unfinished(exec);
@@ -503,20 +503,20 @@ impl Lab {
         cursor: u32,
         looked: Option<Box<Looked>>,
     ) -> Answer {
-        let began = self.seat_named(host).unwrap_or((CLIENT, 0));
-        let (machine, console) = self.seats.present(began);
+        let began = self.console_named(host).unwrap_or((CLIENT, 0));
+        let (machine, console) = self.consoles.present(began);
         let question = Ask::Complete { console, line, cursor, looked };
         self.machines[usize::from(machine)].console.ask(question)
     }
 
     /// The machine name and prompt of the user's current console.
     pub fn prompt(&self, host: &str) -> (String, Prompt) {
-        let began = self.seat_named(host).unwrap_or((CLIENT, 0));
+        let began = self.console_named(host).unwrap_or((CLIENT, 0));
         self.prompt_of(began)
     }
 
-    fn prompt_of(&self, began: Seat) -> (String, Prompt) {
-        let (machine, console) = self.seats.present(began);
+    fn prompt_of(&self, began: ConsoleId) -> (String, Prompt) {
+        let (machine, console) = self.consoles.present(began);
         let machine = &self.machines[usize::from(machine)];
         (machine.name.clone(), machine.console.prompt(console))
     }
@@ -552,7 +552,7 @@ impl Lab {
     fn host_view(&self, machine: u16, it: &Machine, console: u16) -> HostView {
         let (at, prompt) = self.prompt_of((machine, console));
         let address = self.world.address(machine);
-        let is_told = address.is_some() && console == 0;
+        let shows_listeners = address.is_some() && console == 0;
         HostView {
             name: match console {
                 0 => it.name.clone(),
@@ -561,8 +561,8 @@ impl Lab {
             at,
             user: prompt.user,
             address: address.map_or_else(String::new, |ip| ip.to_string()),
-            listens: if is_told { self.world.listening(machine) } else { Vec::new() },
-            services: if is_told { it.console.services() } else { Vec::new() },
+            listens: if shows_listeners { self.world.listening(machine) } else { Vec::new() },
+            services: if shows_listeners { it.console.services() } else { Vec::new() },
             cwd: prompt.cwd,
             busy: prompt.is_busy,
             reading: prompt.is_reading,

@@ -15,7 +15,7 @@ pub(crate) fn table(name: &str) -> Option<String> {
 }
 
 /// Shorthands for requests to a store.
-pub(crate) trait Short {
+pub(crate) trait StoreExt {
     fn user(&mut self, name: &str, password: &str) -> Result<(), Error>;
     fn user_without_password(&mut self, name: &str) -> Result<(), Error>;
     fn delete_user(&mut self, name: &str) -> Result<(), Error>;
@@ -36,7 +36,7 @@ pub(crate) trait Short {
     fn who(&self, name: &str) -> AuthInfo;
 }
 
-impl Short for AuthStore {
+impl StoreExt for AuthStore {
     fn user(&mut self, name: &str, password: &str) -> Result<(), Error> {
         let (name, password) = (name.into(), password.into());
         let mut request = AuthUserAddRequest { name, password, ..Default::default() };

@@ -33,8 +33,9 @@ pub(crate) async fn keep_alive(
 ) -> Result<(), Exit> {
     let now_us = client.system.now_us();
     // The first response must arrive within the dial timeout plus a second.
-    let patience_us = u64::try_from(client.config.dial_timeout_ns).unwrap_or(0) / 1_000 + SECOND_US;
-    let lost_at_us = Cell::new(now_us + patience_us);
+    let first_timeout_us =
+        u64::try_from(client.config.dial_timeout_ns).unwrap_or(0) / 1_000 + SECOND_US;
+    let lost_at_us = Cell::new(now_us + first_timeout_us);
     let schedule = Schedule { send_at_us: Cell::new(now_us), lost_at_us };
     let renewing = renew(client, id, &schedule, renewed);
     task::before(renewing, lost(client, &schedule)).await.unwrap_or(Ok(()))
@@ -71,7 +72,7 @@ async fn renew(
                     renewed(&reply)?;
                 }
             };
-            match task::beside(&client.stir, Box::pin(sending), Box::pin(receiving)).await? {
+            match task::beside(&client.changes, Box::pin(sending), Box::pin(receiving)).await? {
                 None => return Ok(()),
                 Some(why) => broken = why,
             }
@@ -116,7 +117,7 @@ pub(crate) async fn keep_alive_once(
             Ok(reply) => return Ok(reply),
             Err(Broken::NotOpened) => {}
             Err(Broken::End) => return Err(ClientError::Local("EOF")),
-            Err(Broken::Status(status)) if super::is_lasting(&status) => {
+            Err(Broken::Status(status)) if super::is_halt_error(&status) => {
                 return Err(ClientError::Status(status));
             }
             Err(Broken::Status(_)) => client.system.sleep_us(super::RETRY_PAUSE_US).await,

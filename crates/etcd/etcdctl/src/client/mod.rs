@@ -27,7 +27,7 @@ use proto::{Code, Metadata, Profile, Status, error, method};
 use crate::endpoint::Endpoint;
 use crate::exit::Exit;
 use crate::system::{CallError, LocalFuture, System};
-use crate::task::{self, Stir};
+use crate::task::{self, ChangeCounter};
 use golang::json::string;
 use golang::quote::{log_string, quote};
 use golang::time::{iso8601_ms, iso8601_us, seconds};
@@ -171,7 +171,7 @@ pub(crate) struct Client<'a> {
     turn: Cell<usize>,
     token: RefCell<Option<String>>,
     /// Signals changes between the futures that share this client.
-    pub(crate) stir: Stir,
+    pub(crate) changes: ChangeCounter,
 }
 
 /// An endpoint and its connection state.
@@ -227,7 +227,7 @@ impl<'a> Client<'a> {
             direct,
             turn: Cell::new(0),
             token: RefCell::default(),
-            stir: Stir::default(),
+            changes: ChangeCounter::default(),
         }
     }
 
@@ -550,7 +550,7 @@ fn connection_error(why: &str) -> String {
 }
 
 /// Whether another attempt, or another server, will meet the same error (clientv3's `isHaltErr`).
-fn is_lasting(status: &Status) -> bool {
+fn is_halt_error(status: &Status) -> bool {
     !matches!(status.code, Code::Unavailable | Code::Internal)
 }
 

@@ -40,7 +40,7 @@ impl Interrupt {
         loop {
             system.signal().await;
             self.canceled.set(true);
-            client.stir.note();
+            client.changes.note();
         }
     }
 
@@ -90,7 +90,7 @@ impl<'c, 'a> Session<'c, 'a> {
     pub(crate) async fn keep(&self) {
         let _never_fails = keep_alive(self.client, self.lease, &|_| Ok(())).await;
         self.lost.set(true);
-        self.client.stir.note();
+        self.client.changes.note();
     }
 
     /// Resolves when the lease is lost.
@@ -258,7 +258,7 @@ impl<'s, 'c, 'a> Election<'s, 'c, 'a> {
                 watcher.cancel(watch);
             }
         };
-        task::beside(&client.stir, Box::pin(watcher.drive()), Box::pin(following)).await
+        task::beside(&client.changes, Box::pin(watcher.drive()), Box::pin(following)).await
     }
 }
 
@@ -337,8 +337,12 @@ async fn wait_for_turn(
             start_revision: found.header.unwrap_or_default().revision,
             ..WatchCreateRequest::default()
         });
-        task::beside(&client.stir, Box::pin(watcher.drive()), Box::pin(deleted(&watcher, watch)))
-            .await?;
+        task::beside(
+            &client.changes,
+            Box::pin(watcher.drive()),
+            Box::pin(deleted(&watcher, watch)),
+        )
+        .await?;
     }
 }
 

@@ -19,13 +19,13 @@ use proto::mvccpb::Event;
 use proto::{Status, error, method};
 
 use super::wire::{Broken, Wire};
-use super::{Client, decode, is_lasting};
+use super::{Client, decode, is_halt_error};
 
 /// The shortest and the longest pause before a broken stream is opened again.
 const REOPEN_PAUSE_US: u64 = 1_000;
 const REOPEN_PAUSE_MAX_US: u64 = 100_000;
 /// The watch ID of responses addressed to all watches of a stream.
-const EVERYBODY: i64 = -1;
+const ALL_WATCHES: i64 = -1;
 
 /// One response delivered to a watch.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -96,7 +96,7 @@ impl<'c, 'a> Watcher<'c, 'a> {
         state.begun += 1;
         state.watches.insert(id, Watch { request, ..Watch::default() });
         state.waiting.push_back(id);
-        self.client.stir.note();
+        self.client.changes.note();
         id
     }
 
@@ -108,7 +108,7 @@ impl<'c, 'a> Watcher<'c, 'a> {
         if let Some(watch_id) = number {
             state.numbers.remove(&watch_id);
             state.cancel_number(watch_id);
-            self.client.stir.note();
+            self.client.changes.note();
         }
     }
 
@@ -116,7 +116,7 @@ impl<'c, 'a> Watcher<'c, 'a> {
     pub(crate) fn request_progress(&self) {
         let request = RequestUnion::ProgressRequest(WatchProgressRequest {});
         self.state.borrow_mut().outbox.push(request);
-        self.client.stir.note();
+        self.client.changes.note();
     }
 
     /// The watch's next response; `None` when it has ended.
@@ -180,20 +180,20 @@ impl<'c, 'a> Watcher<'c, 'a> {
             *pause_us = REOPEN_PAUSE_US;
             if let Ok(response) = decode(&bytes) {
                 self.state.borrow_mut().take(response);
-                self.client.stir.note();
+                self.client.changes.note();
             }
         }
     }
 
     fn end_all(&self, why: &str) {
         self.state.borrow_mut().end_all(why);
-        self.client.stir.note();
+        self.client.changes.note();
     }
 }
 
 /// An error that ends all watches instead of opening another stream.
 fn is_over(status: &Status) -> bool {
-    is_lasting(status) || status.message == error::no_leader().message
+    is_halt_error(status) || status.message == error::no_leader().message
 }
 
 impl State {
@@ -244,7 +244,7 @@ impl State {
     fn created(&mut self, response: WatchResponse) {
         let Some(id) = self.waiting.pop_front() else { return };
         self.create_sent = false;
-        if response.watch_id == EVERYBODY
+        if response.watch_id == ALL_WATCHES
             || (response.canceled && !response.cancel_reason.is_empty())
         {
             self.end(id, Some(&response.cancel_reason));
@@ -287,7 +287,7 @@ impl State {
             cancel_reason: response.cancel_reason,
             error: (compact_revision != 0).then(|| error::compacted().message),
         };
-        if watch_id == EVERYBODY {
+        if watch_id == ALL_WATCHES {
             for id in self.numbers.values() {
                 if let Some(watch) = self.watches.get_mut(id) {
                     watch.receive(watched.clone());
@@ -386,7 +386,7 @@ mod tests {
     #[test]
     fn stream_wide_progress_reaches_every_watch() {
         let mut state = created(2);
-        let watch_id = EVERYBODY;
+        let watch_id = ALL_WATCHES;
         state.take(WatchResponse { header: header(9), watch_id, ..Default::default() });
         for watch in state.watches.values() {
             assert_eq!(watch.queue.len(), 1);

@@ -65,9 +65,9 @@ pub(super) async fn one(invocation: &Invocation<'_>, client: &Client<'_>, endpoi
 /// Rewrites the database of a data directory without its free pages.
 pub(crate) async fn offline(invocation: &Invocation<'_>, data_dir: &str) -> Result<(), Exit> {
     let path = data_dir::db(data_dir);
-    let told = |why: String| format!("Failed to defragment etcd data[{data_dir}] ({why})");
+    let failure_text = |why: String| format!("Failed to defragment etcd data[{data_dir}] ({why})");
     if invocation.profile() >= Profile::V3_6 {
-        invocation.system.files().stat(&path).map_err(|why| Exit::error(told(why)))?;
+        invocation.system.files().stat(&path).map_err(|why| Exit::error(failure_text(why)))?;
     }
     let hint = ". To defrag a running etcd instance, omit --data-dir.";
     if !data_dir::lock(invocation, &path, hint).await {
@@ -81,13 +81,13 @@ pub(crate) async fn offline(invocation: &Invocation<'_>, data_dir: &str) -> Resu
     log.begun(before_bytes);
     let started_us = invocation.system.now_us();
     let written = rewrite(files, &path, &before).map_err(|why| {
-        let told = told(why);
+        let failure_text = failure_text(why);
         match invocation.profile() {
             Profile::V3_3 | Profile::V3_4 => {
-                invocation.stderr(format!("{told}\n"));
+                invocation.stderr(format!("{failure_text}\n"));
                 Exit::silent(1)
             }
-            _ => Exit::error(told),
+            _ => Exit::error(failure_text),
         }
     })?;
     log.finished(before_bytes, written, invocation.system.now_us() - started_us);

@@ -20,7 +20,7 @@ use crate::process::Invocation;
 use crate::task;
 
 /// The interval at which the number of copied keys is printed.
-const TELL_EVERY_US: u64 = 30_000_000;
+const REPORT_INTERVAL_US: u64 = 30_000_000;
 
 pub(super) async fn run(mut invocation: Invocation<'_>) -> Result<(), Exit> {
     let to = invocation.only_arg("make-mirror takes one destination argument")?.to_string();
@@ -28,9 +28,11 @@ pub(super) async fn run(mut invocation: Invocation<'_>) -> Result<(), Exit> {
     let to = Client::new(invocation.system, config).await?;
     let (client, _) = invocation.client().await?;
     let mirror = Mirror::new(&invocation, to)?;
-    let telling = mirror.tell(&invocation);
+    let reporting = mirror.report_progress(&invocation);
     let copying = mirror.copy(&client, invocation.flags.int("rev"));
-    task::beside(&client.stir, Box::pin(telling), Box::pin(copying)).await.map_err(Exit::error)?;
+    task::beside(&client.changes, Box::pin(reporting), Box::pin(copying))
+        .await
+        .map_err(Exit::error)?;
     // If the watch ends without an error, the real tool prints Go's nil error.
     Err(Exit::error("<nil>"))
 }
@@ -91,9 +93,9 @@ impl<'a> Mirror<'a> {
         Ok(Mirror { to, prefix, to_prefix, max_ops, copied: Cell::new(0) })
     }
 
-    async fn tell(&self, invocation: &Invocation<'_>) {
+    async fn report_progress(&self, invocation: &Invocation<'_>) {
         loop {
-            invocation.system.sleep_us(TELL_EVERY_US).await;
+            invocation.system.sleep_us(REPORT_INTERVAL_US).await;
             invocation.stdout(format!("{}\n", self.copied.get()));
         }
     }
@@ -115,7 +117,7 @@ impl<'a> Mirror<'a> {
         let watcher = Watcher::new(client, false);
         let watch = watcher.watch(syncer.updates());
         let following = self.follow(&watcher, watch);
-        task::beside(&client.stir, Box::pin(watcher.drive()), Box::pin(following)).await
+        task::beside(&client.changes, Box::pin(watcher.drive()), Box::pin(following)).await
     }
 
     async fn follow(&self, watcher: &Watcher<'_, '_>, watch: WatchId) -> Result<(), ClientError> {

@@ -3,7 +3,7 @@
 
 use member::{Migrated, migrate};
 
-use crate::data_dir::{self, join, read_folder};
+use crate::data_dir::{self, join, read_dir_files};
 use crate::exit::Exit;
 use crate::process::{Invocation, not_yet};
 
@@ -15,12 +15,12 @@ pub(super) async fn run(invocation: Invocation<'_>) -> Result<(), Exit> {
     let files = invocation.system.files();
     let dir = invocation.flags.text("data-dir");
     let mut found =
-        read_folder(files, &join(dir, "member/snap"), "member/snap").map_err(Exit::error)?;
+        read_dir_files(files, &join(dir, "member/snap"), "member/snap").map_err(Exit::error)?;
     let wal = match invocation.flags.text("wal-dir") {
         "" => join(dir, "member/wal"),
         wal => wal.to_string(),
     };
-    found.extend(read_folder(files, &wal, "member/wal").map_err(Exit::error)?);
+    found.extend(read_dir_files(files, &wal, "member/wal").map_err(Exit::error)?);
     let wall_us = invocation.system.wall_us();
     let unix_ns = i64::try_from(wall_us.saturating_mul(1_000)).unwrap_or(i64::MAX);
     let no_ttl = invocation.flags.bool("no-ttl");

@@ -22,17 +22,17 @@ pub(super) fn run(invocation: &Invocation<'_>) -> Result<(), Exit> {
         return Err(Exit::bad_args("--mark-compacted required if --revision-bump > 0"));
     }
     let (places, flags) = prepare(invocation).map_err(Exit::error)?;
-    tell(invocation, Line::Restoring, path, &places);
+    log_line(invocation, Line::Restoring, path, &places);
     let db = copy(invocation, path, &places).map_err(Exit::error)?;
     if let Err(why) = bolt::Db::open(db.clone()) {
         let copy = data_dir::db(&places.data_dir);
         return Err(defrag::cannot_open(invocation, &copy, &why.to_string()));
     }
     let restored = restore(&db, &flags).map_err(Exit::error)?;
-    tell_bump(invocation, &restored);
+    log_bump(invocation, &restored);
     places.write(invocation.system.files(), &restored).map_err(Exit::error)?;
-    tell_members(invocation, &restored);
-    tell(invocation, Line::Restored, path, &places);
+    log_members(invocation, &restored);
+    log_line(invocation, Line::Restored, path, &places);
     Ok(())
 }
 
@@ -139,7 +139,7 @@ enum Line {
 }
 
 /// The library's lines: zap's JSON in 3.4, its console form from 3.5 on.
-fn tell(invocation: &Invocation<'_>, line: Line, path: &str, places: &Places) {
+fn log_line(invocation: &Invocation<'_>, line: Line, path: &str, places: &Places) {
     let (lines, message) = match line {
         Line::Restoring => ([296, 251, 305, 306], "restoring snapshot"),
         Line::Restored => ([309, 272, 333, 334], "restored snapshot"),
@@ -159,7 +159,7 @@ fn tell(invocation: &Invocation<'_>, line: Line, path: &str, places: &Places) {
     log(invocation, &place, message, &fields);
 }
 
-fn tell_bump(invocation: &Invocation<'_>, restored: &Restored) {
+fn log_bump(invocation: &Invocation<'_>, restored: &Restored) {
     let Some((latest, bumped)) = restored.bumped else { return };
     let place = "snapshot/v3_snapshot.go";
     let amounts = [
@@ -171,7 +171,7 @@ fn tell_bump(invocation: &Invocation<'_>, restored: &Restored) {
     log(invocation, place, "marking revision compacted", &[("revision", bumped.to_string())]);
 }
 
-fn tell_members(invocation: &Invocation<'_>, restored: &Restored) {
+fn log_members(invocation: &Invocation<'_>, restored: &Restored) {
     let old = invocation.profile() <= Profile::V3_4;
     if !old {
         let message = "Trimming membership information from the backend...";

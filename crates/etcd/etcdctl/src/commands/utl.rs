@@ -3,11 +3,11 @@
 use super::defrag;
 use crate::exit::Exit;
 use crate::process::Invocation;
-use crate::v2::backup::{Folders, copy};
+use crate::v2::backup::{BackupDirs, copy};
 
 pub(super) fn backup(invocation: &Invocation<'_>) -> Result<(), Exit> {
     let flags = &invocation.flags;
-    let folders = Folders {
+    let folders = BackupDirs {
         data_dir: flags.text("data-dir"),
         wal_dir: flags.text("wal-dir"),
         backup_dir: flags.text("backup-dir"),

@@ -45,7 +45,7 @@ pub(super) async fn run(mut invocation: Invocation<'_>) -> Result<(), Exit> {
     let watcher = Watcher::new(&client, true);
     let watch = watcher.watch(request);
     let following = follow(&invocation, &display, &watcher, watch, wanted.command);
-    task::beside(&client.stir, Box::pin(watcher.drive()), Box::pin(following)).await?;
+    task::beside(&client.changes, Box::pin(watcher.drive()), Box::pin(following)).await?;
     Err(Exit::interrupted("watch is canceled by the server"))
 }
 
@@ -122,8 +122,8 @@ async fn interactive(mut invocation: Invocation<'_>, env: &[String]) -> Result<(
     let invocation = &invocation;
     let watcher = Watcher::new(&client, true);
     let watcher = &watcher;
-    let crew = RefCell::new(Vec::<LocalFuture<'_, Result<(), Exit>>>::new());
-    crew.borrow_mut().push(Box::pin(async {
+    let tasks = RefCell::new(Vec::<LocalFuture<'_, Result<(), Exit>>>::new());
+    tasks.borrow_mut().push(Box::pin(async {
         watcher.drive().await;
         Ok(())
     }));
@@ -148,7 +148,7 @@ async fn interactive(mut invocation: Invocation<'_>, env: &[String]) -> Result<(
                         Ok(request) => {
                             let watch = watcher.watch(request);
                             let following = follow(invocation, &display, watcher, watch, command);
-                            crew.borrow_mut().push(Box::pin(following));
+                            tasks.borrow_mut().push(Box::pin(following));
                         }
                         Err(why) => refuse(why),
                     }
@@ -158,7 +158,7 @@ async fn interactive(mut invocation: Invocation<'_>, env: &[String]) -> Result<(
             }
         }
     };
-    task::with_crew(&client.stir, &crew, reading).await
+    task::with_tasks(&client.changes, &tasks, reading).await
 }
 
 /// The next line without its newline. An unterminated last line counts as end of input.

@@ -6,13 +6,13 @@ use member::backup;
 use proto::Profile;
 
 use super::context::{Context, Outcome};
-use crate::data_dir::{join, read_folder};
+use crate::data_dir::{join, read_dir_files};
 use crate::files::Files;
 use crate::system::System;
 use golang::time::{capnslog, iso8601_ms};
 
 /// The source and destination directories. An empty WAL directory means the default `member/wal`.
-pub(crate) struct Folders<'f> {
+pub(crate) struct BackupDirs<'f> {
     pub(crate) data_dir: &'f str,
     pub(crate) wal_dir: &'f str,
     pub(crate) backup_dir: &'f str,
@@ -22,7 +22,7 @@ pub(crate) struct Folders<'f> {
 /// Arguments that are no flags are ignored, as by the real tool.
 pub(super) fn run(context: &Context<'_>) -> Outcome {
     let flag = |name: &str| context.local.text(name);
-    let folders = Folders {
+    let folders = BackupDirs {
         data_dir: flag("data-dir"),
         wal_dir: flag("wal-dir"),
         backup_dir: flag("backup-dir"),
@@ -32,11 +32,11 @@ pub(super) fn run(context: &Context<'_>) -> Outcome {
 }
 
 /// Makes the backup, logging to standard error. On failure, the last line gives the reason.
-pub(crate) fn copy(system: &dyn System, folders: &Folders<'_>, with_v3: bool) -> Result<(), ()> {
-    make(system, folders, with_v3).map_err(|why| tell(system, "fatal", &why))
+pub(crate) fn copy(system: &dyn System, folders: &BackupDirs<'_>, with_v3: bool) -> Result<(), ()> {
+    make(system, folders, with_v3).map_err(|why| log_line(system, "fatal", &why))
 }
 
-fn make(system: &dyn System, folders: &Folders<'_>, with_v3: bool) -> Result<(), String> {
+fn make(system: &dyn System, folders: &BackupDirs<'_>, with_v3: bool) -> Result<(), String> {
     let files = system.files();
     let folder = |dir: &str, wal_dir: &str| {
         let snap = join(dir, "member/snap");
@@ -46,8 +46,8 @@ fn make(system: &dyn System, folders: &Folders<'_>, with_v3: bool) -> Result<(),
     let (from_snap, from_wal) = folder(folders.data_dir, folders.wal_dir);
     let (to_snap, to_wal) = folder(folders.backup_dir, folders.backup_wal_dir);
     make_empty(files, &to_snap)?;
-    let mut source = read_folder(files, &from_snap, "member/snap")?;
-    source.extend(read_folder(files, &from_wal, "member/wal")?);
+    let mut source = read_dir_files(files, &from_snap, "member/snap")?;
+    source.extend(read_dir_files(files, &from_wal, "member/wal")?);
     if !source.iter().any(|file| file.path.ends_with(".wal")) {
         return Err("wal: file not found".into());
     }
@@ -56,7 +56,7 @@ fn make(system: &dyn System, folders: &Folders<'_>, with_v3: bool) -> Result<(),
     }
     let ids = (system.random_u64() >> 1, system.random_u64() >> 1);
     let copy = backup(&source, ids, with_v3)?;
-    copy.told.iter().for_each(|line| tell(system, "info", line));
+    copy.told.iter().for_each(|line| log_line(system, "info", line));
     files.make_dirs(&to_wal)?;
     for file in copy.files {
         let path = match file.path.strip_prefix("member/wal/") {
@@ -79,7 +79,7 @@ fn make_empty(files: &dyn Files, dir: &str) -> Result<(), String> {
     Err(failed(format!("expected {dir:?} to be empty, got [{}]", names.join(" "))))
 }
 
-fn tell(system: &dyn System, level: &str, text: &str) {
+fn log_line(system: &dyn System, level: &str, text: &str) {
     let wall_us = system.wall_us();
     let line = match system.profile() {
         Profile::V3_3 | Profile::V3_4 => format!("{} I | {text}\n", capnslog(wall_us)),

@@ -39,38 +39,38 @@ impl<'a> Context<'a> {
         self.system.print(false, text.as_ref());
     }
 
-    pub(super) fn complain(&self, text: &str) {
+    pub(super) fn print_stderr(&self, text: &str) {
         self.system.print(true, text.as_bytes());
     }
 
     /// Prints the bare error and exits with 1.
     pub(super) fn plain<T>(&self, error: impl ToString) -> Outcome<T> {
-        self.complain(&(error.to_string() + "\n"));
+        self.print_stderr(&(error.to_string() + "\n"));
         Err(1)
     }
 
     /// Unwraps `result`, or prints the bare error and exits with 1.
-    pub(super) fn plainly<T>(&self, result: Result<T, Failure>) -> Outcome<T> {
+    pub(super) fn or_exit<T>(&self, result: Result<T, Failure>) -> Outcome<T> {
         result.or_else(|failure| self.plain(failure))
     }
 
     /// Unwraps `result`, or fails with [`SERVER_ERROR`].
-    pub(super) fn served<T>(&self, result: Result<T, Failure>) -> Outcome<T> {
+    pub(super) fn or_server_error<T>(&self, result: Result<T, Failure>) -> Outcome<T> {
         result.or_else(|failure| self.fail(SERVER_ERROR, &failure))
     }
 
     /// `handleError`: prints an `Error:` line, then repeats each endpoint's error.
     pub(super) fn fail<T>(&self, code: i32, failure: &Failure) -> Outcome<T> {
-        self.complain(&format!("Error:  {failure}\n"));
+        self.print_stderr(&format!("Error:  {failure}\n"));
         if let Some(detail) = failure.detail() {
-            self.complain(&(detail + "\n"));
+            self.print_stderr(&(detail + "\n"));
         }
         Err(code)
     }
 
     /// Wrong arguments: 1, and 128 from 3.5 on.
     pub(super) fn bad_args<T>(&self, why: &str) -> Outcome<T> {
-        self.complain(&format!("Error:  {why}\n"));
+        self.print_stderr(&format!("Error:  {why}\n"));
         Err(if self.system.profile() <= Profile::V3_4 { 1 } else { 128 })
     }
 
@@ -91,7 +91,7 @@ impl<'a> Context<'a> {
             let debug = self.global.bool("debug");
             let say = |what: &str, gap: &str, end: &str| {
                 if debug {
-                    self.complain(&format!("{what}{}{end}\n", client.endpoints(gap)));
+                    self.print_stderr(&format!("{what}{}{end}\n", client.endpoints(gap)));
                 }
             };
             if !self.global.bool("no-sync") {
@@ -117,15 +117,15 @@ impl<'a> Context<'a> {
     pub(super) async fn auth_client(&self) -> Outcome<Client<'a>> {
         let client = self.client().await?;
         if self.global.bool("debug") {
-            self.complain(&format!("Cluster-Endpoints: {}\n", client.endpoints(", ")));
+            self.print_stderr(&format!("Cluster-Endpoints: {}\n", client.endpoints(", ")));
         }
         Ok(client)
     }
 
     fn no_endpoints<T>(&self, client: &Client<'_>) -> Outcome<T> {
         let given = client.endpoints(",");
-        self.complain("etcd cluster has no published client endpoints.\n");
-        self.complain(&format!(
+        self.print_stderr("etcd cluster has no published client endpoints.\n");
+        self.print_stderr(&format!(
             "Try '--no-sync' if you want to access non-published client endpoints({given}).\n"
         ));
         self.fail(SERVER_ERROR, &Failure::Other("client: no endpoints available".to_string()))

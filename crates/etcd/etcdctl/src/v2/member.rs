@@ -56,7 +56,7 @@ pub(super) async fn list(context: &Context<'_>) -> Outcome {
     context.no_args()?;
     let client = context.client().await?;
     let deadline_us = context.deadline_us();
-    let members = context.plainly(members(&client, deadline_us).await)?;
+    let members = context.or_exit(members(&client, deadline_us).await)?;
     let leader = match leader(&client, deadline_us).await {
         Ok(leader) => leader,
         Err(failure) => return context.plain(format!("Failed to get leader:  {failure}")),
@@ -88,9 +88,9 @@ pub(super) async fn add(context: &Context<'_>) -> Outcome {
     let client = context.client().await?;
     let deadline_us = context.deadline_us();
     let added = change(&client, "POST", "", std::slice::from_ref(url), deadline_us).await;
-    let id = Member::read(&context.plainly(added)?).id;
+    let id = Member::read(&context.or_exit(added)?).id;
     context.print(format!("Added member named {name} with ID {id} to cluster\n"));
-    let members = context.plainly(members(&client, deadline_us).await)?;
+    let members = context.or_exit(members(&client, deadline_us).await)?;
     let mut cluster = Vec::new();
     for member in &members {
         let name = if member.id == id { name } else { &member.name };
@@ -112,7 +112,7 @@ pub(super) async fn update(context: &Context<'_>) -> Outcome {
     };
     let client = context.client().await?;
     let urls: Vec<String> = urls.split(',').map(String::from).collect();
-    context.plainly(change(&client, "PUT", id, &urls, context.deadline_us()).await)?;
+    context.or_exit(change(&client, "PUT", id, &urls, context.deadline_us()).await)?;
     context.print(format!("Updated member with ID {id} in cluster\n"));
     Ok(())
 }
@@ -153,7 +153,7 @@ pub(super) async fn remove(context: &Context<'_>) -> Outcome {
         }
     };
     for member in members.iter().filter(|member| member.name == *id) {
-        context.complain(&name_hint(context, member));
+        context.print_stderr(&name_hint(context, member));
     }
     if !members.iter().any(|member| member.id == *id) {
         return context.plain(format!("Couldn't find a member in the cluster with an ID of {id}."));
@@ -165,7 +165,9 @@ pub(super) async fn remove(context: &Context<'_>) -> Outcome {
             Ok(())
         }
         Err(failure) => {
-            context.complain(&format!("Received an error trying to remove member {id}: {failure}"));
+            context.print_stderr(&format!(
+                "Received an error trying to remove member {id}: {failure}"
+            ));
             Err(1)
         }
     }

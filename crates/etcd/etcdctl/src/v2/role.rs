@@ -15,7 +15,7 @@ pub(super) async fn list(context: &Context<'_>) -> Outcome {
         assert_status(&response, &[200])?;
         json(&response)
     });
-    for role in context.plainly(roles)?.field("roles").items() {
+    for role in context.or_exit(roles)?.field("roles").items() {
         context.print(format!("{}\n", role.field("role").text()));
     }
     Ok(())

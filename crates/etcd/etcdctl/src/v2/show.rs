@@ -17,7 +17,7 @@ impl Context<'_> {
             "simple" => self.print(simple(reply)),
             "extended" => self.print(extended(reply)),
             "json" => self.print(json(reply) + "\n"),
-            other => self.complain(&format!("Unsupported output format: {other}\n")),
+            other => self.print_stderr(&format!("Unsupported output format: {other}\n")),
         }
     }
 }

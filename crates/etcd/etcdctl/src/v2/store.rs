@@ -18,7 +18,7 @@ pub(super) async fn run(context: &Context<'_>) -> Outcome {
     };
     let action = action(context, key, value.as_deref());
     let reply = keys::send(&client, &action, context.deadline_us()).await;
-    show(context, &context.served(reply)?)
+    show(context, &context.or_server_error(reply)?)
 }
 
 /// The second argument, or all of standard input.

@@ -20,7 +20,7 @@ pub(super) async fn auth_request(
         // Requests that also accept 201 ignore the response body.
         if wanted == [200] { json(&response) } else { Ok(Value::Null) }
     });
-    context.plainly(answer)
+    context.or_exit(answer)
 }
 
 /// `/v2/auth/KIND/NAME`, without a slash at its end.

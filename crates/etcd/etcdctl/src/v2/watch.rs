@@ -5,7 +5,7 @@ use std::cell::RefCell;
 use super::context::{Context, Outcome};
 use super::keys::{Reply, Watcher};
 use crate::system::{Ended, LocalFuture, Signal};
-use crate::task::{self, Stir};
+use crate::task::{self, ChangeCounter};
 
 /// Prints the first event, or all until Ctrl-C. Events on directories are skipped.
 pub(super) async fn show(context: &Context<'_>) -> Outcome {
@@ -17,7 +17,7 @@ pub(super) async fn show(context: &Context<'_>) -> Outcome {
     let mut watcher = Watcher::new(&client, key, after_index, recursive);
     let following = async {
         loop {
-            let reply = context.served(watcher.next().await)?;
+            let reply = context.or_server_error(watcher.next().await)?;
             if reply.node.dir {
                 continue;
             }
@@ -44,25 +44,25 @@ pub(super) async fn execute(context: &Context<'_>) -> Outcome {
     let recursive = context.local.bool("recursive");
     let after_index = context.local.int("after-index").cast_unsigned();
     let mut watcher = Watcher::new(&client, key, after_index, recursive);
-    let (stir, crew) = (Stir::default(), RefCell::new(Vec::new()));
+    let (changes, tasks) = (ChangeCounter::default(), RefCell::new(Vec::new()));
     let following = async {
         loop {
-            let reply = context.served(watcher.next().await)?;
+            let reply = context.or_server_error(watcher.next().await)?;
             if reply.node.dir {
-                context.complain(&format!("Ignored dir {} change\n", reply.node.key));
+                context.print_stderr(&format!("Ignored dir {} change\n", reply.node.key));
                 continue;
             }
             if command.is_empty() {
                 // The real tool panics here with a slice bounds error.
                 let panic = "panic: runtime error: slice bounds out of range [1:0]\n\n";
-                context.complain(&format!("{panic}goroutine 1 [running]:\n"));
+                context.print_stderr(&format!("{panic}goroutine 1 [running]:\n"));
                 return Err(2);
             }
-            crew.borrow_mut().push(start(context, command, &reply));
-            stir.note();
+            tasks.borrow_mut().push(start(context, command, &reply));
+            changes.note();
         }
     };
-    let running = task::with_crew(&stir, &crew, following);
+    let running = task::with_tasks(&changes, &tasks, following);
     until_signal(context, Box::pin(running)).await
 }
 
@@ -91,7 +91,7 @@ fn start<'c>(
     Box::pin(async move {
         match context.system.run(command, &env).await {
             Ended::NotStarted(why) => {
-                context.complain(&why);
+                context.print_stderr(&why);
                 Err(1)
             }
             // The program's exit status is ignored.

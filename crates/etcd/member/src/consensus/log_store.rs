@@ -93,7 +93,7 @@ impl LogStore {
     }
 
     /// Whether raft waits for [`LogStore::offer_snapshot`].
-    pub(super) fn takes_snapshot(&self) -> bool {
+    pub(super) fn needs_snapshot(&self) -> bool {
         self.snapshot_wanted.get()
     }
 
@@ -234,15 +234,15 @@ mod tests {
     #[test]
     fn a_requested_snapshot_is_available_on_retry() {
         let mut log = LogStore::default();
-        assert!(log.snapshot(0, 1).is_err() && log.takes_snapshot());
+        assert!(log.snapshot(0, 1).is_err() && log.needs_snapshot());
         let mut snapshot = Snapshot::default();
         snapshot.mut_metadata().index = 7;
         snapshot.mut_metadata().mut_conf_state().voters = vec![1, 2];
         log.offer_snapshot(snapshot.clone());
-        assert!(!log.takes_snapshot());
+        assert!(!log.needs_snapshot());
         assert_eq!(log.snapshot(0, 1).unwrap(), snapshot);
         // Member 3 joined after it was taken.
-        assert!(log.snapshot(0, 3).is_err() && log.takes_snapshot());
+        assert!(log.snapshot(0, 3).is_err() && log.needs_snapshot());
         log.install(&snapshot);
         assert_eq!((log.first(), log.last()), (8, 7));
     }

@@ -15,7 +15,7 @@ pub(super) fn merged(messages: Vec<Message>) -> Vec<Message> {
         let kind = message.get_msg_type();
         let mut earlier = kept.iter_mut().rev();
         let earlier = earlier.find(|m| m.to == message.to && m.get_msg_type() == kind);
-        let is_merged = earlier.is_some_and(|earlier| take_in(earlier, &mut message));
+        let is_merged = earlier.is_some_and(|earlier| try_merge(earlier, &mut message));
         if !is_merged {
             kept.push(message);
         }
@@ -24,7 +24,7 @@ pub(super) fn merged(messages: Vec<Message>) -> Vec<Message> {
 }
 
 /// Merges `later` into `earlier`, both to the same peer, if one message can carry both.
-fn take_in(earlier: &mut Message, later: &mut Message) -> bool {
+fn try_merge(earlier: &mut Message, later: &mut Message) -> bool {
     if earlier.term != later.term {
         return false;
     }

@@ -20,8 +20,8 @@ mod ready;
 mod recovery;
 mod report;
 mod snapshot;
-mod sound;
 mod standing;
+mod validate;
 mod wal_file;
 
 use std::collections::{BTreeMap, VecDeque};
@@ -42,7 +42,7 @@ use wal_file::Wal;
 pub(crate) use raft::eraftpb::Entry;
 
 pub(crate) use log_files::{Log, read_log, snapshot_file};
-pub(crate) use recovery::{Found, restored};
+pub(crate) use recovery::{RecoveredLog, restored};
 pub(crate) use snapshot::Received;
 pub(crate) use standing::Standing;
 
@@ -75,9 +75,9 @@ pub(crate) enum Committed<'a> {
 impl Consensus {
     /// # Errors
     /// The snapshot's configuration is not one that etcd can produce.
-    pub(crate) fn new(config: &MemberConfig, found: Found) -> Result<Consensus, String> {
+    pub(crate) fn new(config: &MemberConfig, found: RecoveredLog) -> Result<Consensus, String> {
         let applied = found.snapshot().0;
-        let Found { owner, wal, log, hard_state, snapshots, .. } = found;
+        let RecoveredLog { owner, wal, log, hard_state, snapshots, .. } = found;
         Ok(Consensus {
             node: Node::new(owner.member_id, config, applied, log)?,
             wal,
@@ -166,9 +166,9 @@ impl Consensus {
     }
 
     /// A leader that removed itself keeps sending the commit index to the remaining members.
-    pub(crate) fn say_farewell(&mut self, out: &mut Outbox) {
-        let farewells = self.node.farewells();
-        self.send(farewells, out);
+    pub(crate) fn send_final_heartbeats(&mut self, out: &mut Outbox) {
+        let final_heartbeats = self.node.final_heartbeats();
+        self.send(final_heartbeats, out);
     }
 
     fn send(&mut self, messages: Vec<Message>, out: &mut Outbox) {

@@ -15,7 +15,7 @@ use raft::{
 };
 
 use super::log_store::LogStore;
-use super::sound;
+use super::validate;
 use crate::chance::{Purpose, draw_range};
 use crate::order;
 use crate::{MemberConfig, PlantedBug, limits};
@@ -28,7 +28,7 @@ pub(super) struct Node {
     /// The timeout for this term and role: generated once, restored after every call.
     steered: (u64, StateRole, usize),
     /// The peers and their match indexes at the time this leader removed itself.
-    farewell: Vec<(u64, u64)>,
+    final_heartbeat_targets: Vec<(u64, u64)>,
 }
 
 /// The data that raft needs written, sent and applied.
@@ -42,7 +42,7 @@ pub(crate) struct Ready {
     /// A leader's messages, which need not wait for this Ready to be durable (Raft thesis 10.2.1).
     pub(super) messages: Vec<Message>,
     /// Messages that may leave only when entries and hard state are durable.
-    pub(super) promises: Vec<Message>,
+    pub(super) persisted_messages: Vec<Message>,
     /// A snapshot from the leader; it must be durable before anything that follows it.
     pub(super) snapshot: Option<Snapshot>,
     pub(super) committed: Vec<Entry>,
@@ -73,7 +73,7 @@ impl Node {
             ..Config::default()
         };
         let logger = slog::Logger::root(slog::Discard, slog::o!());
-        if let Some(reason) = sound::wrong_conf_state(log.conf_state()) {
+        if let Some(reason) = validate::wrong_conf_state(log.conf_state()) {
             return Err(reason);
         }
         let raw = RawNode::new(&config, log, &logger).map_err(|e| e.to_string())?;
@@ -86,15 +86,15 @@ impl Node {
                 ticks => ticks as u64,
             },
             steered: (u64::MAX, StateRole::Follower, 0),
-            farewell: Vec::new(),
+            final_heartbeat_targets: Vec::new(),
         };
-        node.steer();
+        node.override_election_timeout();
         Ok(node)
     }
 
     /// Overwrites raft-rs's random election timeout with one that is constant within a term and
     /// role.
-    fn steer(&mut self) {
+    fn override_election_timeout(&mut self) {
         let raft = &mut self.raw.raft;
         if (self.steered.0, self.steered.1) != (raft.term, raft.state) {
             let ticks = election_timeout_ticks(
@@ -110,15 +110,15 @@ impl Node {
     }
 
     pub(super) fn tick(&mut self) {
-        if self.may_stand() {
+        if self.may_campaign() {
             self.raw.tick();
-            self.steer();
+            self.override_election_timeout();
         }
     }
 
     /// A sole voter wins as soon as it campaigns, and raft-rs requires its log to be durable by
     /// then.
-    fn may_stand(&self) -> bool {
+    fn may_campaign(&self) -> bool {
         let raft = &self.raw.raft;
         let is_alone = raft.prs().conf().voters().ids().iter().all(|id| id == raft.id);
         let is_durable = raft.raft_log.persisted == raft.raft_log.last_index();
@@ -136,17 +136,19 @@ impl Node {
         is_request: impl Fn(&Bytes) -> bool,
     ) -> Result<(), String> {
         let raft = &self.raw.raft;
-        if message.from == raft.id || !sound::is_sound(&message, &raft.raft_log, is_request) {
+        if message.from == raft.id
+            || !validate::is_valid_message(&message, &raft.raft_log, is_request)
+        {
             return Ok(());
         }
-        if message.get_msg_type() == MessageType::MsgTimeoutNow && !self.may_stand() {
+        if message.get_msg_type() == MessageType::MsgTimeoutNow && !self.may_campaign() {
             return Ok(());
         }
         if message.term >= raft.term {
-            sound::check(&message, raft.raft_log.last_index())?;
+            validate::check(&message, raft.raft_log.last_index())?;
         }
         let _ = self.raw.step(message);
-        self.steer();
+        self.override_election_timeout();
         Ok(())
     }
 
@@ -160,7 +162,7 @@ impl Node {
             requests.map(|data| Entry { data: data.into(), ..Entry::default() }).collect();
         message.set_entries(entries.into());
         let taken = self.raw.raft.step(message).is_ok();
-        self.steer();
+        self.override_election_timeout();
         taken
     }
 
@@ -173,25 +175,25 @@ impl Node {
         let entry = Entry { entry_type: EntryType::EntryConfChange, data, ..Entry::default() };
         message.set_entries(vec![entry].into());
         let taken = self.raw.raft.step(message).is_ok();
-        self.steer();
+        self.override_election_timeout();
         taken
     }
 
     pub(super) fn read_index(&mut self, context: u64) {
         self.raw.read_index(context.to_be_bytes().to_vec());
-        self.steer();
+        self.override_election_timeout();
     }
 
     pub(super) fn report_unreachable(&mut self, peer: u64) {
         self.raw.report_unreachable(peer);
-        self.steer();
+        self.override_election_timeout();
     }
 
     /// Reports that a snapshot transfer to this peer failed or finished.
     pub(super) fn report_snapshot(&mut self, peer: u64, failed: bool) {
         let status = if failed { SnapshotStatus::Failure } else { SnapshotStatus::Finish };
         self.raw.report_snapshot(peer, status);
-        self.steer();
+        self.override_election_timeout();
     }
 
     /// Peers that wait for a snapshot, sorted.
@@ -210,7 +212,7 @@ impl Node {
 
     pub(super) fn transfer_leader(&mut self, to: u64) {
         self.raw.transfer_leader(to);
-        self.steer();
+        self.override_election_timeout();
     }
 
     pub(super) fn apply_conf_change(&mut self, change: &ConfChange) -> Result<(), String> {
@@ -224,18 +226,18 @@ impl Node {
         // one steps down and keeps sending the commit index to the others.
         let raft = &mut self.raw.raft;
         if raft.state == StateRole::Leader && raft.prs().get(raft.id).is_none() {
-            self.farewell =
+            self.final_heartbeat_targets =
                 raft.prs().iter().map(|(id, progress)| (*id, progress.matched)).collect();
-            order::sort(&mut self.farewell);
+            order::sort(&mut self.final_heartbeat_targets);
             raft.become_follower(raft.term, INVALID_ID);
         }
-        self.steer();
+        self.override_election_timeout();
         Ok(())
     }
 
     /// Heartbeats from a leader that removed itself. Without them its last commit index could be
     /// lost, and members that have the removal entry uncommitted would still wait for its vote.
-    pub(super) fn farewells(&self) -> Vec<Message> {
+    pub(super) fn final_heartbeats(&self) -> Vec<Message> {
         let raft = &self.raw.raft;
         let heartbeat = |(to, matched): &(u64, u64)| {
             let mut message = Message::default();
@@ -246,7 +248,11 @@ impl Node {
         };
         // The heartbeats are unnecessary once another leader is known.
         let heard = raft.leader_id != INVALID_ID;
-        if heard { Vec::new() } else { self.farewell.iter().map(heartbeat).collect() }
+        if heard {
+            Vec::new()
+        } else {
+            self.final_heartbeat_targets.iter().map(heartbeat).collect()
+        }
     }
 
     /// The next Ready. Raft already assumes that it will be persisted in order.
@@ -256,9 +262,9 @@ impl Node {
         }
         let mut ready = self.raw.ready();
         let mut messages = ready.take_messages();
-        let mut promises = ready.take_persisted_messages();
+        let mut persisted_messages = ready.take_persisted_messages();
         order::sort_by(&mut messages, |one, other| one.to < other.to);
-        order::sort_by(&mut promises, |one, other| one.to < other.to);
+        order::sort_by(&mut persisted_messages, |one, other| one.to < other.to);
         let written = self.raw.store().hard_state();
         let new_term =
             ready.hs().is_some_and(|hs| hs.term != written.term || hs.vote != written.vote);
@@ -269,7 +275,7 @@ impl Node {
             hard_state: ready.hs().cloned(),
             must_sync: ready.must_sync(),
             messages,
-            promises,
+            persisted_messages,
             snapshot: Some(ready.snapshot().clone()).filter(|s| s.get_metadata().index > 0),
             committed: ready.take_committed_entries(),
             read_states: ready.take_read_states(),

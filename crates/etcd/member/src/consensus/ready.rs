@@ -27,7 +27,7 @@ pub(super) struct Batch {
     pub(super) files: Vec<DiskOp>,
     pub(super) must_sync: bool,
     /// Messages that may leave only when all this is durable.
-    promises: Vec<Message>,
+    persisted_messages: Vec<Message>,
     /// A snapshot to install once the batch is durable.
     snapshot: Option<Received>,
     /// The batch begins a new term.
@@ -39,7 +39,7 @@ pub(crate) struct Unsynced {
     /// The disk operation that completes it.
     op: u64,
     number: u64,
-    promises: Vec<Message>,
+    persisted_messages: Vec<Message>,
     /// A snapshot to install once the batch is durable.
     pub(crate) snapshot: Option<Received>,
     /// A snapshot was saved with it.
@@ -81,12 +81,12 @@ impl Consensus {
         }
         self.batch.new_term |= ready.new_term;
         if self.batch.new_term || self.unsynced.iter().any(|unsynced| unsynced.new_term) {
-            self.batch.promises.extend(ready.messages);
+            self.batch.persisted_messages.extend(ready.messages);
         } else {
             self.send(ready.messages, out);
         }
-        let promises = self.not_sent_early(ready.promises, out);
-        self.batch.promises.extend(promises);
+        let persisted_messages = self.send_votes_early_if_injected(ready.persisted_messages, out);
+        self.batch.persisted_messages.extend(persisted_messages);
         (ready.committed, ready.read_states)
     }
 
@@ -97,14 +97,14 @@ impl Consensus {
             return;
         }
         self.node.persisted(self.batch.number);
-        let promises = std::mem::take(&mut self.batch.promises);
-        self.send(promises, out);
+        let persisted_messages = std::mem::take(&mut self.batch.persisted_messages);
+        self.send(persisted_messages, out);
     }
 
     /// Submits this turn's batch. Returns an operation that an injected bug treats as already
     /// complete.
     pub(crate) fn write(&mut self, out: &mut Outbox) -> Option<u64> {
-        let Batch { number, bytes, mut files, must_sync, promises, snapshot, new_term } =
+        let Batch { number, bytes, mut files, must_sync, persisted_messages, snapshot, new_term } =
             std::mem::take(&mut self.batch);
         let saved_snapshot = !files.is_empty();
         if number == 0 && bytes.is_empty() {
@@ -117,7 +117,7 @@ impl Consensus {
             self.unsynced.push_back(Unsynced {
                 op,
                 number,
-                promises,
+                persisted_messages,
                 snapshot,
                 saved_snapshot,
                 new_term,
@@ -125,7 +125,7 @@ impl Consensus {
         } else if let Some(last) = self.unsynced.back_mut() {
             // Attach it to the previous operation, which the disk finishes first.
             last.number = last.number.max(number);
-            last.promises.extend(promises);
+            last.persisted_messages.extend(persisted_messages);
         }
         if !bytes.is_empty() {
             files.extend(self.wal.write(bytes, must_sync));
@@ -151,17 +151,21 @@ impl Consensus {
         if done.saved_snapshot {
             self.purge(out);
         }
-        self.send(done.promises, out);
+        self.send(done.persisted_messages, out);
     }
 
     /// Sends the votes that an injected bug releases before the sync, and returns the other
     /// messages.
-    fn not_sent_early(&mut self, promises: Vec<Message>, out: &mut Outbox) -> Vec<Message> {
+    fn send_votes_early_if_injected(
+        &mut self,
+        persisted_messages: Vec<Message>,
+        out: &mut Outbox,
+    ) -> Vec<Message> {
         if self.planted != Some(PlantedBug::VoteBeforeSync) {
-            return promises;
+            return persisted_messages;
         }
         let is_vote = |m: &Message| m.get_msg_type() == MessageType::MsgRequestVoteResponse;
-        let (early, rest) = promises.into_iter().partition(is_vote);
+        let (early, rest) = persisted_messages.into_iter().partition(is_vote);
         self.send(early, out);
         rest
     }

@@ -22,7 +22,7 @@ use crate::limits::NUMBER_MAX;
 use crate::{MemberConfig, MemberInfo, PlantedBug};
 
 /// A member's identity and log, as recovered or created at startup.
-pub(crate) struct Found {
+pub(crate) struct RecoveredLog {
     pub(crate) owner: Owner,
     pub(super) wal: Wal,
     pub(super) log: LogStore,
@@ -35,12 +35,12 @@ pub(crate) struct Found {
     pub(crate) disk_ops: Vec<DiskOp>,
 }
 
-impl Found {
+impl RecoveredLog {
     /// Reads the data directory, or bootstraps an empty one.
     ///
     /// # Errors
     /// The text of etcd's fatal log line.
-    pub(crate) fn read(config: &MemberConfig, dir: &DataDir<'_>) -> Result<Found, String> {
+    pub(crate) fn read(config: &MemberConfig, dir: &DataDir<'_>) -> Result<RecoveredLog, String> {
         if dir.has_log() {
             return restart(config, dir);
         }
@@ -92,17 +92,17 @@ fn first_entries(initial: &Initial) -> Vec<Entry> {
 }
 
 /// A new log that begins with these entries, committed.
-fn begin(config: &MemberConfig, owner: Owner, entries: &[Entry]) -> Found {
+fn begin(config: &MemberConfig, owner: Owner, entries: &[Entry]) -> RecoveredLog {
     let commit = entries.len() as u64;
     let hard_state = HardState { term: commit.min(1), commit, ..HardState::default() };
     let (wal, create) = Wal::create(owner.encode(), entries, &hard_state, config.wal_segment_bytes);
     let log =
         LogStore::recovered(hard_state.clone(), ConfState::default(), (0, 0), entries.to_vec());
     let (snapshots, disk_ops) = (Vec::new(), vec![create]);
-    Found { owner, wal, log, hard_state, snapshot: None, snapshots, disk_ops }
+    RecoveredLog { owner, wal, log, hard_state, snapshot: None, snapshots, disk_ops }
 }
 
-fn restart(config: &MemberConfig, dir: &DataDir<'_>) -> Result<Found, String> {
+fn restart(config: &MemberConfig, dir: &DataDir<'_>) -> Result<RecoveredLog, String> {
     let Log { found, snapshot } = read_log(dir).map_err(|error| fatal_text(&error))?;
     let owner = Owner::decode(found.metadata.clone().unwrap_or_default())
         .ok_or_else(|| UNMARSHAL_FAILED.to_string())?;
@@ -139,8 +139,13 @@ fn restart(config: &MemberConfig, dir: &DataDir<'_>) -> Result<Found, String> {
     let mut disk_ops: Vec<DiskOp> = cut.filter(|_| !kept).into_iter().collect();
     let conf_state = place.map_or_else(ConfState::default, |m| m.get_conf_state().clone());
     if config.force_new_cluster {
-        let alone =
-            stand_alone(owner.member_id, &conf_state, start.0, &mut entries, &mut hard_state)?;
+        let alone = force_new_cluster_entries(
+            owner.member_id,
+            &conf_state,
+            start.0,
+            &mut entries,
+            &mut hard_state,
+        )?;
         let mut bytes = Vec::new();
         wal.encode(&alone, Some(&hard_state), &mut bytes);
         entries.extend(alone);
@@ -148,12 +153,12 @@ fn restart(config: &MemberConfig, dir: &DataDir<'_>) -> Result<Found, String> {
     }
     let log = LogStore::recovered(hard_state.clone(), conf_state, start, entries);
     let snapshots = dir.snapshots().into_iter().map(String::from).collect();
-    Ok(Found { owner, wal, log, hard_state, snapshot, snapshots, disk_ops })
+    Ok(RecoveredLog { owner, wal, log, hard_state, snapshot, snapshots, disk_ops })
 }
 
 /// `--force-new-cluster`: drops uncommitted entries and returns entries that remove all other
 /// members, marked committed without a quorum (`restartAsStandaloneNode`).
-fn stand_alone(
+fn force_new_cluster_entries(
     own: u64,
     conf_state: &ConfState,
     offset: u64,

@@ -155,7 +155,7 @@ impl Consensus {
 
     /// Whether a follower needs a snapshot that has not been built yet.
     pub(crate) fn wants_snapshot(&self) -> bool {
-        self.node.log().takes_snapshot()
+        self.node.log().needs_snapshot()
     }
 
     /// Gives raft a snapshot of the applied state to send.
@@ -173,7 +173,7 @@ impl Consensus {
     }
 
     /// Checks the snapshot transfers in progress for timeouts; called on every tick.
-    pub(crate) fn look_after_snapshots(&mut self, now: Micros) {
+    pub(crate) fn check_snapshot_transfers(&mut self, now: Micros) {
         let waiting = self.node.awaiting_snapshot();
         if waiting.is_empty() && !self.snapshots.waiting_since_us.is_empty() {
             self.node.log_mut().drop_snapshot();

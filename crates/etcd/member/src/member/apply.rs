@@ -18,14 +18,14 @@ impl Running {
     /// Works through everything that raft has ready. All bytes of a turn make one disk operation.
     pub(super) fn work(&mut self, now: Micros) {
         while let Some(ready) = self.consensus.ready() {
-            self.tell_role(now);
+            self.trace_role(now);
             let (entries, read_states) = self.consensus.save(ready, &mut self.out);
             for read_state in read_states {
                 self.requests.confirm_reads(&read_state.request_ctx, read_state.index);
             }
             self.apply(now, entries);
-            let (services, mut desk) = self.services(now);
-            services.answer_reads(&mut desk);
+            let (services, mut ctx) = self.services(now);
+            services.answer_reads(&mut ctx);
             self.consensus.advance(&mut self.out);
         }
         self.save_snapshot_when_due();
@@ -35,7 +35,7 @@ impl Running {
     }
 
     /// Traces changes of role, leader and vote, and notifies the services.
-    fn tell_role(&mut self, now: Micros) {
+    fn trace_role(&mut self, now: Micros) {
         let raft = self.consensus.standing();
         let (term, vote, leader) = (raft.term(), raft.vote(), raft.leader().unwrap_or(0));
         let role = self.role();
@@ -46,11 +46,11 @@ impl Running {
                 self.leader_elected_us = now;
                 self.counters.leader_changes += 1;
             }
-            let (services, mut desk) = self.services(now);
+            let (services, mut ctx) = self.services(now);
             if is_elected {
-                services.leader_elected(&mut desk);
+                services.leader_elected(&mut ctx);
             }
-            services.role_changed(&mut desk);
+            services.role_changed(&mut ctx);
             self.out.trace(Trace::Role { role, term, leader });
         }
         if (term, vote) != self.traced_vote {
@@ -68,7 +68,7 @@ impl Running {
         let first_index = self.state.applied().max(self.state.backend_index()) + 1;
         let mut told = Vec::new();
         for entry in entries {
-            self.state.go_on_to(entry.index);
+            self.state.advance_to(entry.index);
             let applied = match self.apply_entry(now, &entry) {
                 Ok(applied) => applied,
                 Err(reason) => return self.out.fail(reason),
@@ -86,7 +86,7 @@ impl Running {
             }
         }
         match self.check_version() {
-            Ok(has_changed) if has_changed => self.tell_membership(),
+            Ok(has_changed) if has_changed => self.trace_membership(),
             Ok(_) => {}
             Err(reason) => return self.out.fail(reason),
         }
@@ -120,8 +120,8 @@ impl Running {
         let nothing = AppliedEntry { data: Bytes::new(), refused: false };
         let data = match consensus::committed(entry)? {
             Committed::Nothing => {
-                let (services, mut desk) = self.services(now);
-                services.term_begun(&mut desk);
+                let (services, mut ctx) = self.services(now);
+                services.term_begun(&mut ctx);
                 return Ok(nothing);
             }
             Committed::Change(change) => {
@@ -136,16 +136,16 @@ impl Running {
         if let Some(v2) = &request.v2 {
             let applied = self.state.apply_v2(v2, unix_ns);
             if attributes_id(&v2.path).is_some() && v2.method == "PUT" {
-                self.tell_membership();
+                self.trace_membership();
             }
-            let (services, mut desk) = self.services(now);
-            services.applied_v2(&mut desk, v2, applied);
+            let (services, mut ctx) = self.services(now);
+            services.applied_v2(&mut ctx, v2, applied);
             return Ok(nothing);
         }
         let is_full = is_over_quota(&self.config, &self.state, &request);
         let outcome = self.state.apply(&request, now, unix_ns);
         if request.cluster_member_attr_set.is_some() {
-            self.tell_membership();
+            self.trace_membership();
         }
         let Some(outcome) = outcome else { return Ok(nothing) };
         let refused = outcome.refused;
@@ -153,8 +153,8 @@ impl Running {
             self.counters.applied(&request, &outcome.changes);
         }
         let is_replayed = entry.index <= self.replayed_to;
-        let (services, mut desk) = self.services(now);
-        services.applied(&mut desk, &request, Applied { outcome, is_full, is_replayed });
+        let (services, mut ctx) = self.services(now);
+        services.applied(&mut ctx, &request, Applied { outcome, is_full, is_replayed });
         Ok(AppliedEntry { data: data.clone(), refused })
     }
 
@@ -175,10 +175,10 @@ impl Running {
                     self.removed_stop_us = Some(now + limits::REMOVED_STOP_US);
                 }
             }
-            self.tell_membership();
+            self.trace_membership();
         }
-        let (services, mut desk) = self.services(now);
-        services.changed(&mut desk, change, checked);
+        let (services, mut ctx) = self.services(now);
+        services.changed(&mut ctx, change, checked);
         Ok(())
     }
 }
@@ -207,11 +207,11 @@ impl Running {
         if self.state.membership().is_removed(self.owner.member_id) {
             self.removed_stop_us = Some(now + limits::REMOVED_STOP_US);
         }
-        self.tell_membership();
+        self.trace_membership();
         let revision = self.state.store().rev();
         self.out.trace(Trace::Installed { index: *index, revision });
-        let (services, mut desk) = self.services(now);
-        services.answer_reads(&mut desk);
+        let (services, mut ctx) = self.services(now);
+        services.answer_reads(&mut ctx);
     }
 
     /// Saves the backend and a snapshot every `--snapshot-count` entries.
@@ -231,7 +231,7 @@ impl Running {
     }
 
     /// Builds the snapshot that raft has requested, and checks the transfers in progress.
-    pub(super) fn look_after_snapshots(&mut self, now: Micros) {
+    pub(super) fn check_snapshot_transfers(&mut self, now: Micros) {
         if self.consensus.wants_snapshot() {
             let raft = self.consensus.standing();
             let offered = self.state.db_file(|index| raft.at(index)).and_then(|db| {
@@ -242,7 +242,7 @@ impl Running {
                 self.out.fail(reason);
             }
         }
-        self.consensus.look_after_snapshots(now);
+        self.consensus.check_snapshot_transfers(now);
     }
 
     /// Commits the backend to disk.

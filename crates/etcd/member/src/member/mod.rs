@@ -13,14 +13,14 @@ use bytes::Bytes;
 use frame::MessageKind;
 
 use crate::DiskFile;
-use crate::consensus::{Consensus, Found};
+use crate::consensus::{Consensus, RecoveredLog};
 use crate::counters::Counters;
 use crate::data_dir::{DataDir, Owner};
 use crate::io::{Input, Output, PeerLabel, Trace};
 use crate::outbox::Outbox;
 use crate::peer_message::{self, PeerMessage};
 use crate::peers::Peers;
-use crate::services::{Clients, Desk, Requests, Services};
+use crate::services::{Clients, Requests, ServiceContext, Services};
 use crate::state::{self, State};
 use crate::version::ClusterVersion;
 use crate::{MemberConfig, MemberStatus, Micros, limits};
@@ -112,7 +112,7 @@ struct Running {
     /// The initial advance of the election clock is done.
     advanced: bool,
     /// The backend file is about to be read and must be up to date.
-    is_looked_at: bool,
+    commit_requested: bool,
     /// The deadline of a graceful stop in progress.
     stopping_until_us: Option<Micros>,
     /// The time at which this member stops, after it was removed from the cluster.
@@ -126,7 +126,7 @@ impl Running {
         now: Micros,
     ) -> Result<(Running, Vec<Output>), String> {
         let dir = DataDir::new(disk);
-        let mut found = Found::read(&config, &dir)?;
+        let mut found = RecoveredLog::read(&config, &dir)?;
         let (state, db) = State::recover(&config, &dir, found.snapshot())?;
         let services = Services::new(&config, now)?;
         let mut outputs = vec![Output::Trace(found.started())];
@@ -153,7 +153,7 @@ impl Running {
             cluster_version: ClusterVersion::default(),
             leader_elected_us: 0,
             advanced: false,
-            is_looked_at: false,
+            commit_requested: false,
             stopping_until_us: None,
             removed_stop_us: None,
             owner,
@@ -161,7 +161,7 @@ impl Running {
         };
         running.check_version()?;
         if running.state.applied() > 0 {
-            running.tell_membership();
+            running.trace_membership();
         }
         running.work(now);
         running.link_heartbeats(true);
@@ -169,8 +169,8 @@ impl Running {
     }
 
     /// The services and the context in which they run.
-    fn services(&mut self, now: Micros) -> (&mut Services, Desk<'_>) {
-        let desk = Desk {
+    fn services(&mut self, now: Micros) -> (&mut Services, ServiceContext<'_>) {
+        let ctx = ServiceContext {
             now,
             flags: &self.config,
             member_id: self.owner.member_id,
@@ -184,7 +184,7 @@ impl Running {
             clients: &mut self.clients,
             out: self.out.answers(),
         };
-        (&mut self.services, desk)
+        (&mut self.services, ctx)
     }
 
     fn take(&mut self, now: Micros, input: Input) {
@@ -197,49 +197,49 @@ impl Running {
                 self.consensus.peer_lost(peer);
             }
             Input::Call { call, method, metadata, request } => {
-                let (services, mut desk) = self.services(now);
+                let (services, mut ctx) = self.services(now);
                 if proto::tls::is_handshake(&method) {
-                    return services.handshake(&mut desk, call, &method, &request);
+                    return services.handshake(&mut ctx, call, &method, &request);
                 }
-                let metadata = services.on_connection(&mut desk, call, metadata);
+                let metadata = services.on_connection(&mut ctx, call, metadata);
                 let Some(metadata) = metadata else { return };
-                if let Some(index) = desk.login_to_wait_for(&metadata) {
+                if let Some(index) = ctx.login_to_wait_for(&metadata) {
                     let input = Input::Call { call, method, metadata, request };
                     return self.parked.push((index, input));
                 }
-                desk.counters.call_started(call, &method);
-                desk.counters.client_bytes.received += request.len() as u64;
-                services.call(&mut desk, call, &method, &metadata, request);
+                ctx.counters.call_started(call, &method);
+                ctx.counters.client_bytes.received += request.len() as u64;
+                services.call(&mut ctx, call, &method, &metadata, request);
                 if let Some(successor) = self.requests.take_successor() {
                     self.consensus.transfer_leader(successor);
                 }
             }
             Input::Open { call, method, metadata } => {
-                let (services, mut desk) = self.services(now);
-                let metadata = services.on_connection(&mut desk, call, metadata);
+                let (services, mut ctx) = self.services(now);
+                let metadata = services.on_connection(&mut ctx, call, metadata);
                 let Some(metadata) = metadata else { return };
-                desk.counters.call_started(call, &method);
-                services.open(&mut desk, call, &method, metadata);
+                ctx.counters.call_started(call, &method);
+                services.open(&mut ctx, call, &method, metadata);
             }
             Input::Message { call, message } => {
-                let (services, mut desk) = self.services(now);
-                if let Some(index) = desk.stream_login_to_wait_for(call) {
+                let (services, mut ctx) = self.services(now);
+                if let Some(index) = ctx.stream_login_to_wait_for(call) {
                     return self.parked.push((index, Input::Message { call, message }));
                 }
-                desk.counters.client_bytes.received += message.len() as u64;
-                services.message(&mut desk, call, message);
+                ctx.counters.client_bytes.received += message.len() as u64;
+                services.message(&mut ctx, call, message);
             }
             Input::CloseSend { call } => {
-                let (services, mut desk) = self.services(now);
-                if let Some(index) = desk.stream_login_to_wait_for(call) {
+                let (services, mut ctx) = self.services(now);
+                if let Some(index) = ctx.stream_login_to_wait_for(call) {
                     return self.parked.push((index, Input::CloseSend { call }));
                 }
-                services.close_send(&mut desk, call);
+                services.close_send(&mut ctx, call);
             }
             Input::CancelCall { call } => {
-                let (services, mut desk) = self.services(now);
-                services.cancel(&mut desk, call);
-                desk.counters.call_canceled(call);
+                let (services, mut ctx) = self.services(now);
+                services.cancel(&mut ctx, call);
+                ctx.counters.call_canceled(call);
                 self.parked.retain(|(_, input)| match input {
                     Input::Call { call: parked, .. }
                     | Input::Message { call: parked, .. }
@@ -255,7 +255,7 @@ impl Running {
                 self.out.fail(format!("failed to save Raft hard state and entries: {reason}"));
             }
             Input::Clock { epoch_us } => self.config.epoch_us = epoch_us,
-            Input::Commit => self.is_looked_at = true,
+            Input::Commit => self.commit_requested = true,
             Input::Stop => self.stop(now),
             Input::Trap => trap(&self.config.name),
         }
@@ -270,7 +270,7 @@ impl Running {
             self.consensus.tick();
         }
         if self.removed_stop_us.is_some() {
-            self.consensus.say_farewell(&mut self.out);
+            self.consensus.send_final_heartbeats(&mut self.out);
         }
         if !self.advanced && ticks >= limits::INITIAL_ADVANCE_AFTER_TICKS {
             let members = self.state.membership().members().count();
@@ -284,9 +284,9 @@ impl Running {
             self.advanced |= ticks * limits::TICK_US >= limits::PEER_SILENCE_US;
         }
         self.peers.forget_silent(now);
-        let (services, mut desk) = self.services(now);
-        services.tick(&mut desk, ticks);
-        self.look_after_snapshots(now);
+        let (services, mut ctx) = self.services(now);
+        services.tick(&mut ctx, ticks);
+        self.check_snapshot_transfers(now);
         self.link_heartbeats(false);
     }
 
@@ -309,7 +309,7 @@ impl Running {
             // Any member may become leader and then needs every member's version.
             if all || self.out.ticks().is_multiple_of(limits::VERSION_CHECK_TICKS) {
                 let version = PeerMessage::Version(self.config.version());
-                self.out.tell(member.id, &version, MessageKind::LinkHeartbeat);
+                self.out.send_peer_message(member.id, &version, MessageKind::LinkHeartbeat);
             }
         }
     }
@@ -317,7 +317,7 @@ impl Running {
     fn peer(&mut self, now: Micros, from: u64, bytes: &Bytes) {
         if self.state.membership().is_removed(from) {
             // A removed member learns of its removal when its streams are refused.
-            return self.out.tell(from, &PeerMessage::Gone, MessageKind::Other);
+            return self.out.send_peer_message(from, &PeerMessage::Gone, MessageKind::Other);
         }
         self.peers.heard(from, now);
         self.counters.received(from, bytes.len());
@@ -332,13 +332,13 @@ impl Running {
     }
 
     fn peer_message(&mut self, now: Micros, from: u64, bytes: &Bytes) {
-        let (services, mut desk) = self.services(now);
+        let (services, mut ctx) = self.services(now);
         match PeerMessage::decode(bytes) {
             Some(PeerMessage::Ask { number, method, body }) => {
-                services.peer_asks(&mut desk, (from, number), &method, &body);
+                services.peer_asks(&mut ctx, (from, number), &method, &body);
             }
             Some(PeerMessage::Answer { number, result }) => {
-                services.peer_answers(&mut desk, number, result);
+                services.peer_answers(&mut ctx, number, result);
             }
             Some(PeerMessage::Version(version)) => services.peer_version(from, &version),
             Some(PeerMessage::Gone) => {
@@ -366,8 +366,8 @@ impl Running {
 
     /// The end of a turn: new proposals, read rounds and everything raft has ready.
     fn flush(&mut self, now: Micros) -> Option<Output> {
-        let (services, mut desk) = self.services(now);
-        services.publish(&mut desk);
+        let (services, mut ctx) = self.services(now);
+        services.publish(&mut ctx);
         loop {
             self.propose();
             if let Some(context) = self.requests.next_read_round(now) {
@@ -375,17 +375,17 @@ impl Running {
             }
             self.work(now);
             let unparked = self.unpark(now);
-            let (services, mut desk) = self.services(now);
+            let (services, mut ctx) = self.services(now);
             // Lock and election recipes issue further requests when answered; handle those in this
             // turn too.
-            if !services.send_watch_responses(&mut desk) && !unparked {
+            if !services.send_watch_responses(&mut ctx) && !unparked {
                 break;
             }
         }
         // Entries applied at startup are not committed to the backend before the first tick. Until
         // then, only the files needed to start are created or repaired.
-        let is_looked_at = std::mem::take(&mut self.is_looked_at) && self.state.is_behind();
-        if self.out.ticks() > 0 && (is_looked_at || self.state.is_commit_due(&self.config)) {
+        let commit_requested = std::mem::take(&mut self.commit_requested) && self.state.is_behind();
+        if self.out.ticks() > 0 && (commit_requested || self.state.is_commit_due(&self.config)) {
             self.write_backend();
         }
         if let Some(reason) = self.out.take_fatal() {
@@ -457,7 +457,7 @@ impl Running {
     }
 
     /// Traces the current membership.
-    fn tell_membership(&mut self) {
+    fn trace_membership(&mut self) {
         let (cluster_id, membership) = (self.owner.cluster_id, self.state.membership());
         let members = membership.members().cloned().collect();
         let version = self.cluster_version.clone();

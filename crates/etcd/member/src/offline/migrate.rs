@@ -77,7 +77,7 @@ impl OldTree {
         if let Some(snapshot) = &snapshot {
             tree.index = snapshot.get_metadata().index;
             tree.state.recover_v2(&snapshot.data)?;
-            tree.tell_recovered();
+            tree.log_recovered();
         }
         for logged in &found.entries {
             let entry = proto::raftpb::Entry::decode(logged.raw.clone())
@@ -97,7 +97,7 @@ impl OldTree {
             state::decode(data).map_err(|e| format!("failed to unmarshal entry {index}: {e}"))?;
         let Some(request) = request.v2 else { return Ok(()) };
         if request.path == VERSION {
-            self.tell_version(&request);
+            self.log_version(&request);
         }
         let applied = self.state.apply_v2(&request, unix_ns);
         self.has_keys |= request.path.starts_with(KEYS_PREFIX) && applied.is_ok();
@@ -137,50 +137,49 @@ impl OldTree {
         };
         if let Some((verb, whose, of, urls)) = line {
             let fields = format!("\"{whose}-id\":\"{id:x}\",\"{of}-urls\":[{urls}]");
-            self.tell(&format!("{verb} member"), &fields);
+            self.log_line(&format!("{verb} member"), &fields);
         }
         self.state.change_members(&change, unix_ns);
         Ok(())
     }
 
     /// Logs a line as the membership package does; the tool passes it no cluster or member id.
-    fn tell(&mut self, message: &str, fields: &str) {
+    fn log_line(&mut self, message: &str, fields: &str) {
         self.told.push(format!(
             "{{\"level\":\"info\",\"msg\":\"{message}\",\"cluster-id\":\"0\",\"local-member-id\":\"0\",{fields}}}"
         ));
     }
 
-    fn tell_enabled(&mut self, version: &str) {
+    fn log_enabled(&mut self, version: &str) {
         self.told.push(format!(
             "{{\"level\":\"info\",\"msg\":\"enabled capabilities for version\",\"cluster-version\":\"{version}\"}}"
         ));
     }
 
-    fn tell_version(&mut self, request: &Request) {
+    fn log_version(&mut self, request: &Request) {
         let Some(to) = Version::parse(&request.val).map(Version::short) else { return };
         let from =
             self.state.membership().cluster_version().and_then(Version::parse).map(Version::short);
         match from {
             // The real tool names both fields "from".
             Some(from) => {
-                self.tell(
+                self.log_line(
                     "updated cluster version",
                     &format!("\"from\":\"{from}\",\"from\":\"{to}\""),
                 );
             }
-            None => {
-                self.tell("set initial cluster version", &format!("\"cluster-version\":\"{to}\""))
-            }
+            None => self
+                .log_line("set initial cluster version", &format!("\"cluster-version\":\"{to}\"")),
         }
-        self.tell_enabled(&to);
+        self.log_enabled(&to);
     }
 
     /// Logs the cluster version and members recovered from the snapshot file.
-    fn tell_recovered(&mut self) {
+    fn log_recovered(&mut self) {
         let version =
             self.state.membership().cluster_version().and_then(Version::parse).map(Version::short);
         if let Some(version) = &version {
-            self.tell_enabled(version);
+            self.log_enabled(version);
         }
         let members: Vec<(u64, String)> = self
             .state
@@ -194,7 +193,7 @@ impl OldTree {
         for (id, urls) in members {
             let peer = "recovered-remote-peer";
             let fields = format!("\"{peer}-id\":\"{id:x}\",\"{peer}-urls\":[{urls}]");
-            self.tell("recovered/added member from store", &fields);
+            self.log_line("recovered/added member from store", &fields);
         }
         if let Some(version) = version {
             self.told.push(format!(

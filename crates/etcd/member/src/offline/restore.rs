@@ -16,7 +16,7 @@ use crate::conf_change::{Change, Kind};
 use crate::consensus::restored;
 use crate::data_dir::DB;
 use crate::initial::Initial;
-use crate::state::{Place, State, files};
+use crate::state::{LogPosition, State, files};
 use crate::{MemberConfig, PeerConfig};
 
 /// The flags of `snapshot restore` that identify the new member.
@@ -83,10 +83,10 @@ pub fn restore(db: &Bytes, restore: &Restore) -> Result<Restored, String> {
     let since_3_5 = restore.profile >= Profile::V3_5;
     let voters = initial.members.iter().map(|member| member.id).collect();
     let conf_state = raftpb::ConfState { voters, ..raftpb::ConfState::default() };
-    let place = Place {
+    let place = LogPosition {
         index: initial.members.len() as u64,
         since_3_5: since_3_5.then_some((1, conf_state)),
-        ..Place::default()
+        ..LogPosition::default()
     };
     let (db, bumped) = files::for_members(db, state.membership(), &place, restore.bump_revision)?;
     let mut files = vec![DiskFile { path: DB.into(), bytes: db }];

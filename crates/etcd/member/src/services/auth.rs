@@ -7,14 +7,19 @@ use proto::etcdserverpb::{
 };
 use proto::{Profile, Status, method};
 
-use super::desk::Desk;
-use super::proposals::{To, Waiter};
+use super::context::ServiceContext;
+use super::proposals::{Recipient, Waiter};
 use super::reads::What;
-use super::{Answer, Caller, Then, decode, unknown_method};
+use super::{Answer, Caller, Disposition, decode, unknown_method};
 use crate::body::Body;
 
-pub(super) fn call(desk: &mut Desk<'_>, caller: Caller<'_>, method: &str, body: Bytes) -> Answer {
-    if method == method::auth::AUTH_STATUS && desk.flags.profile <= Profile::V3_4 {
+pub(super) fn call(
+    ctx: &mut ServiceContext<'_>,
+    caller: Caller<'_>,
+    method: &str,
+    body: Bytes,
+) -> Answer {
+    if method == method::auth::AUTH_STATUS && ctx.flags.profile <= Profile::V3_4 {
         return Err(unknown_method(method));
     }
     macro_rules! through_the_log {
@@ -26,8 +31,8 @@ pub(super) fn call(desk: &mut Desk<'_>, caller: Caller<'_>, method: &str, body: 
                 },)*
                 method::auth::AUTHENTICATE => {
                     // First check the password after a linearizable read, then propose the login.
-                    desk.read_later(caller.to, What::Password(decode(body)?));
-                    return Ok(Then::Wait);
+                    ctx.read_later(caller.to, What::Password(decode(body)?));
+                    return Ok(Disposition::Wait);
                 }
                 _ => return Err(unknown_method(method)),
             }
@@ -52,55 +57,59 @@ pub(super) fn call(desk: &mut Desk<'_>, caller: Caller<'_>, method: &str, body: 
         ROLE_REVOKE_PERMISSION => auth_role_revoke_permission,
     };
     if let Some(add) = &mut request.auth_user_add {
-        hash_user_add(desk, add);
+        hash_user_add(ctx, add);
     }
     if let Some(change) = &mut request.auth_user_change_password {
-        hash_change_password(desk, change);
+        hash_change_password(ctx, change);
     }
-    desk.write(caller, request)
+    ctx.write(caller, request)
 }
 
 /// Replaces the password with its hash, so that it never enters the log.
-fn hash_user_add(desk: &mut Desk<'_>, add: &mut AuthUserAddRequest) {
-    let (cost, salt) = (desk.flags.bcrypt_cost, desk.requests.ids.draw_16());
+fn hash_user_add(ctx: &mut ServiceContext<'_>, add: &mut AuthUserAddRequest) {
+    let (cost, salt) = (ctx.flags.bcrypt_cost, ctx.requests.ids.random_bytes());
     ::auth::hash_user_add(add, cost, salt);
 }
 
 /// Since 3.5 an empty password means no password: the user can no longer log in with one.
-fn hash_change_password(desk: &mut Desk<'_>, change: &mut AuthUserChangePasswordRequest) {
-    if desk.flags.profile >= Profile::V3_5 && change.password.is_empty() {
+fn hash_change_password(ctx: &mut ServiceContext<'_>, change: &mut AuthUserChangePasswordRequest) {
+    if ctx.flags.profile >= Profile::V3_5 && change.password.is_empty() {
         return;
     }
-    let (cost, salt) = (desk.flags.bcrypt_cost, desk.requests.ids.draw_16());
+    let (cost, salt) = (ctx.flags.bcrypt_cost, ctx.requests.ids.random_bytes());
     ::auth::hash_change_password(change, cost, salt);
 }
 
 /// Checks the password and proposes the login. Called once all entries that were committed when the
 /// request arrived are applied.
-pub(super) fn log_in(desk: &mut Desk<'_>, to: To, request: AuthenticateRequest) -> Answer {
-    let auth_revision = desk.state.auth().check_password(&request.name, &request.password)?;
+pub(super) fn log_in(
+    ctx: &mut ServiceContext<'_>,
+    to: Recipient,
+    request: AuthenticateRequest,
+) -> Answer {
+    let auth_revision = ctx.state.auth().check_password(&request.name, &request.password)?;
     let login = InternalAuthenticateRequest {
         name: request.name.clone(),
         password: String::new(),
-        simple_token: ::auth::token_prefix(desk.requests.ids.draw_16()),
+        simple_token: ::auth::token_prefix(ctx.requests.ids.random_bytes()),
     };
     let waiter = Waiter::Login { to, request, auth_revision };
     let request = InternalRaftRequest {
         authenticate: Some(Box::new(login)),
         ..InternalRaftRequest::default()
     };
-    desk.submit(waiter, None, request);
-    Ok(Then::Wait)
+    ctx.submit(waiter, None, request);
+    Ok(Disposition::Wait)
 }
 
 /// Issues the token for an applied login. Every member computes the same token and stores it
 /// locally.
 pub(super) fn give_token(
-    desk: &mut Desk<'_>,
+    ctx: &mut ServiceContext<'_>,
     login: &InternalAuthenticateRequest,
     index: u64,
 ) -> Result<Body, Status> {
-    let tokens = &mut desk.clients.tokens;
-    let response = desk.state.auth().authenticate(tokens, login, index, desk.now)?;
+    let tokens = &mut ctx.clients.tokens;
+    let response = ctx.state.auth().authenticate(tokens, login, index, ctx.now)?;
     Ok(Body::new(&response))
 }

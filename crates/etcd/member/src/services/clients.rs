@@ -78,7 +78,7 @@ impl Streams {
 
     /// Checks for a leader. Streams that require one are closed after three consecutive checks
     /// without.
-    pub(super) fn look_for_leader(&mut self, has_leader: bool) -> Vec<(CallId, Status)> {
+    pub(super) fn check_leader(&mut self, has_leader: bool) -> Vec<(CallId, Status)> {
         let mut ended = Vec::new();
         for (call, stream) in &mut self.open {
             stream.leaderless = if has_leader { 0 } else { stream.leaderless + 1 };

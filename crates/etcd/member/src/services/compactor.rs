@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use proto::etcdserverpb::{CompactionRequest, InternalRaftRequest};
 
-use super::desk::Desk;
+use super::context::ServiceContext;
 use super::proposals::Waiter;
 use crate::AutoCompaction;
 use crate::{Micros, limits};
@@ -26,14 +26,14 @@ pub(super) struct Compactor {
 impl Compactor {
     /// Called on every tick. Only the leader compacts, but all members sample so that a new leader
     /// knows the age of each revision.
-    pub(super) fn look(&mut self, desk: &mut Desk<'_>) {
-        let (now, current) = (desk.now, desk.state.store().rev());
-        let leads = desk.raft.is_leader();
-        if self.samples.is_empty() && desk.flags.auto_compaction != AutoCompaction::Off {
+    pub(super) fn look(&mut self, ctx: &mut ServiceContext<'_>) {
+        let (now, current) = (ctx.now, ctx.state.store().rev());
+        let leads = ctx.raft.is_leader();
+        if self.samples.is_empty() && ctx.flags.auto_compaction != AutoCompaction::Off {
             self.last_look_us = now;
             return self.samples.push_back(current);
         }
-        let target = match desk.flags.auto_compaction {
+        let target = match ctx.flags.auto_compaction {
             AutoCompaction::Off => return,
             AutoCompaction::Revision { retention } => {
                 if now < self.last_look_us + REVISION_CHECK_US {
@@ -62,13 +62,13 @@ impl Compactor {
                 self.samples.pop_front().unwrap_or(0)
             }
         };
-        if !leads || target <= desk.state.store().compact_rev().max(0) {
+        if !leads || target <= ctx.state.store().compact_rev().max(0) {
             return;
         }
         let request = InternalRaftRequest {
             compaction: Some(CompactionRequest { revision: target, physical: false }),
             ..InternalRaftRequest::default()
         };
-        desk.submit_own(Waiter::Nobody, request);
+        ctx.submit_own(Waiter::NoReply, request);
     }
 }

@@ -9,14 +9,14 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use proto::{Status, error, method};
 
-use super::desk::Desk;
-use super::proposals::To;
+use super::context::ServiceContext;
+use super::proposals::Recipient;
 use crate::body::{Body, Header};
 use crate::peer_message::PeerMessage;
 use crate::{CallId, Micros};
 
 pub(super) struct Ask {
-    pub(super) to: To,
+    pub(super) to: Recipient,
     pub(super) method: &'static str,
     pub(super) body: Bytes,
     deadline_us: Micros,
@@ -33,34 +33,34 @@ impl Forwards {
     /// Adds a request and returns its number for [`Forwards::send`].
     pub(super) fn add(
         &mut self,
-        desk: &mut Desk<'_>,
-        to: To,
+        ctx: &mut ServiceContext<'_>,
+        to: Recipient,
         method: &'static str,
         body: Bytes,
     ) -> u64 {
-        let deadline_us = desk.now + desk.flags.request_timeout_us();
-        let number = desk.requests.ids.fresh();
+        let deadline_us = ctx.now + ctx.flags.request_timeout_us();
+        let number = ctx.requests.ids.fresh();
         self.open.insert(number, Ask { to, method, body, deadline_us, sent_to: None });
         number
     }
 
     /// Sends a request unless the current leader already has it. If this member is the leader,
     /// returns the request to be served locally.
-    pub(super) fn send(&mut self, desk: &mut Desk<'_>, number: u64) -> Option<Ask> {
-        if desk.raft.is_leader() {
+    pub(super) fn send(&mut self, ctx: &mut ServiceContext<'_>, number: u64) -> Option<Ask> {
+        if ctx.raft.is_leader() {
             return self.open.remove(&number);
         }
-        let (leader, ask) = (desk.raft.leader()?, self.open.get_mut(&number)?);
+        let (leader, ask) = (ctx.raft.leader()?, self.open.get_mut(&number)?);
         if ask.sent_to != Some(leader) {
             ask.sent_to = Some(leader);
             let (method, body) = (ask.method.to_string(), ask.body.to_vec());
-            desk.out.tell(leader, &PeerMessage::Ask { number, method, body });
+            ctx.out.send_peer_message(leader, &PeerMessage::Ask { number, method, body });
         }
         None
     }
 
     /// Removes and returns the requests that have timed out.
-    pub(super) fn take_over(&mut self, now: Micros) -> Vec<Ask> {
+    pub(super) fn take_expired(&mut self, now: Micros) -> Vec<Ask> {
         self.open.extract_if(.., |_, ask| ask.deadline_us <= now).map(|(_, ask)| ask).collect()
     }
 
@@ -74,7 +74,7 @@ impl Forwards {
         &mut self,
         number: u64,
         result: Result<Vec<u8>, Status>,
-    ) -> Option<(To, Result<Body, Status>)> {
+    ) -> Option<(Recipient, Result<Body, Status>)> {
         if let Some(ask) = self.open.get_mut(&number)
             && result.as_ref().is_err_and(|status| *status == error::not_leader())
         {

@@ -29,7 +29,7 @@ impl Ids {
     }
 
     /// Sixteen random bytes, for a salt or a token.
-    pub(super) fn draw_16(&mut self) -> [u8; 16] {
+    pub(super) fn random_bytes(&mut self) -> [u8; 16] {
         let (low, high) = (self.draw_bits(), self.draw_bits());
         let mut bytes = [0; 16];
         bytes[..8].copy_from_slice(&low.to_le_bytes());

@@ -8,78 +8,91 @@ use proto::etcdserverpb::{
 };
 use proto::{Status, method};
 
-use super::desk::Desk;
+use super::context::ServiceContext;
 use super::quota::is_over_quota;
 use super::reads::What;
-use super::{Answer, Caller, Then, decode, unknown_method};
+use super::{Answer, Caller, Disposition, decode, unknown_method};
 use crate::body::{Body, body_of};
 use crate::state::State;
 
-pub(super) fn call(desk: &mut Desk<'_>, caller: Caller<'_>, method: &str, body: Bytes) -> Answer {
+pub(super) fn call(
+    ctx: &mut ServiceContext<'_>,
+    caller: Caller<'_>,
+    method: &str,
+    body: Bytes,
+) -> Answer {
     match method {
-        method::kv::RANGE => range(desk, caller, decode(body)?),
-        method::kv::PUT => put(desk, caller, decode(body)?),
-        method::kv::DELETE_RANGE => delete_range(desk, caller, decode(body)?),
-        method::kv::TXN => txn(desk, caller, decode(body)?),
-        method::kv::COMPACT => compact(desk, caller, decode(body)?),
+        method::kv::RANGE => range(ctx, caller, decode(body)?),
+        method::kv::PUT => put(ctx, caller, decode(body)?),
+        method::kv::DELETE_RANGE => delete_range(ctx, caller, decode(body)?),
+        method::kv::TXN => txn(ctx, caller, decode(body)?),
+        method::kv::COMPACT => compact(ctx, caller, decode(body)?),
         _ => Err(unknown_method(method)),
     }
 }
 
 /// A linearizable range waits for its read index; a serializable one is answered at once.
-pub(super) fn range(desk: &mut Desk<'_>, caller: Caller<'_>, request: RangeRequest) -> Answer {
-    mvcc::request::check_range(&request, desk.state.store().rules())?;
-    let info = desk.auth_info(caller.metadata)?.unwrap_or_default();
+pub(super) fn range(
+    ctx: &mut ServiceContext<'_>,
+    caller: Caller<'_>,
+    request: RangeRequest,
+) -> Answer {
+    mvcc::request::check_range(&request, ctx.state.store().rules())?;
+    let info = ctx.auth_info(caller.metadata)?.unwrap_or_default();
     if request.serializable {
-        return read_range(&desk.state, &request, &info).map(Then::Answer);
+        return read_range(&ctx.state, &request, &info).map(Disposition::Answer);
     }
-    desk.read_later(caller.to, What::Range(request, info));
-    Ok(Then::Wait)
+    ctx.read_later(caller.to, What::Range(request, info));
+    Ok(Disposition::Wait)
 }
 
-fn put(desk: &mut Desk<'_>, caller: Caller<'_>, put: PutRequest) -> Answer {
+fn put(ctx: &mut ServiceContext<'_>, caller: Caller<'_>, put: PutRequest) -> Answer {
     mvcc::request::check_put(&put)?;
     let request = InternalRaftRequest { put: Some(put), ..InternalRaftRequest::default() };
-    desk.write_within_quota(caller, request)
+    ctx.write_within_quota(caller, request)
 }
 
 pub(super) fn delete_range(
-    desk: &mut Desk<'_>,
+    ctx: &mut ServiceContext<'_>,
     caller: Caller<'_>,
     delete: DeleteRangeRequest,
 ) -> Answer {
     mvcc::request::check_delete_range(&delete)?;
     let request =
         InternalRaftRequest { delete_range: Some(delete), ..InternalRaftRequest::default() };
-    desk.write(caller, request)
+    ctx.write(caller, request)
 }
 
 /// A read-only transaction does not enter the log.
-pub(super) fn txn(desk: &mut Desk<'_>, caller: Caller<'_>, txn: TxnRequest) -> Answer {
-    mvcc::txn::check(&txn, desk.flags.max_txn_ops as usize, desk.state.store().rules())?;
+pub(super) fn txn(ctx: &mut ServiceContext<'_>, caller: Caller<'_>, txn: TxnRequest) -> Answer {
+    mvcc::txn::check(&txn, ctx.flags.max_txn_ops as usize, ctx.state.store().rules())?;
     if !mvcc::txn::is_read_only(&txn) {
         let request = InternalRaftRequest { txn: Some(txn), ..InternalRaftRequest::default() };
-        return desk.write_within_quota(caller, request);
+        return ctx.write_within_quota(caller, request);
     }
     let full = InternalRaftRequest { txn: Some(txn), ..InternalRaftRequest::default() };
     // 3.5.1 checks the quota before it checks whether a transaction writes.
-    if is_over_quota(desk.flags, &desk.state, &full) {
-        desk.raise_no_space(Some(caller.to))?;
-        return Ok(Then::Wait);
+    if is_over_quota(ctx.flags, &ctx.state, &full) {
+        ctx.raise_no_space(Some(caller.to))?;
+        return Ok(Disposition::Wait);
     }
-    let Some(txn) = full.txn else { return Ok(Then::Wait) };
-    let info = desk.auth_info(caller.metadata)?.unwrap_or_default();
+    let Some(txn) = full.txn else { return Ok(Disposition::Wait) };
+    let info = ctx.auth_info(caller.metadata)?.unwrap_or_default();
     if mvcc::txn::is_serializable(&txn) {
-        return read_txn(&desk.state, &txn, &info).map(Then::Answer);
+        return read_txn(&ctx.state, &txn, &info).map(Disposition::Answer);
     }
-    desk.read_later(caller.to, What::Txn(txn, info));
-    Ok(Then::Wait)
+    ctx.read_later(caller.to, What::Txn(txn, info));
+    Ok(Disposition::Wait)
 }
 
-fn compact(desk: &mut Desk<'_>, caller: Caller<'_>, compaction: CompactionRequest) -> Answer {
+fn compact(
+    ctx: &mut ServiceContext<'_>,
+    caller: Caller<'_>,
+    compaction: CompactionRequest,
+) -> Answer {
     let request =
         InternalRaftRequest { compaction: Some(compaction), ..InternalRaftRequest::default() };
-    desk.write(caller, request)
+    ctx.write(caller, request)
 }
 
 /// Checks permissions at read time, with the auth revision of the request. The CORRUPT alarm is not

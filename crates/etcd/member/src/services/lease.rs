@@ -12,38 +12,43 @@ use proto::etcdserverpb::{
 };
 use proto::method;
 
-use super::desk::Desk;
-use super::proposals::{To, Waiter};
-use super::{Answer, Caller, Then, decode, unknown_method};
+use super::context::ServiceContext;
+use super::proposals::{Recipient, Waiter};
+use super::{Answer, Caller, Disposition, decode, unknown_method};
 use crate::body::Body;
 use crate::{CallId, PlantedBug};
 
-pub(super) fn call(desk: &mut Desk<'_>, caller: Caller<'_>, method: &str, body: Bytes) -> Answer {
+pub(super) fn call(
+    ctx: &mut ServiceContext<'_>,
+    caller: Caller<'_>,
+    method: &str,
+    body: Bytes,
+) -> Answer {
     match method {
         method::lease::LEASE_GRANT => {
-            desk.check_somebody(caller.metadata)?;
-            grant(desk, caller, decode(body)?)
+            ctx.require_authenticated(caller.metadata)?;
+            grant(ctx, caller, decode(body)?)
         }
         method::lease::LEASE_REVOKE => {
-            desk.check_somebody(caller.metadata)?;
+            ctx.require_authenticated(caller.metadata)?;
             let revoke: LeaseRevokeRequest = decode(body)?;
             let request = InternalRaftRequest {
                 lease_revoke: Some(revoke),
                 ..InternalRaftRequest::default()
             };
-            desk.write(caller, request)
+            ctx.write(caller, request)
         }
         method::lease::LEASE_TIME_TO_LIVE => {
             let request: LeaseTimeToLiveRequest = decode(body.clone())?;
             let asked = [request.id];
             let leases = if request.keys { &asked[..] } else { &[] };
-            desk.check_lease_keys(caller.metadata, leases, AuthStore::check_lease_time_to_live)?;
-            Ok(Then::AskLeader(method::lease::LEASE_TIME_TO_LIVE, body))
+            ctx.check_lease_keys(caller.metadata, leases, AuthStore::check_lease_time_to_live)?;
+            Ok(Disposition::AskLeader(method::lease::LEASE_TIME_TO_LIVE, body))
         }
         method::lease::LEASE_LEASES => {
-            let all = desk.state.lessor().leases();
-            desk.check_lease_keys(caller.metadata, &all, AuthStore::check_lease_time_to_live)?;
-            Ok(Then::Answer(leases(desk)))
+            let all = ctx.state.lessor().leases();
+            ctx.check_lease_keys(caller.metadata, &all, AuthStore::check_lease_time_to_live)?;
+            Ok(Disposition::Answer(leases(ctx)))
         }
         _ => Err(unknown_method(method)),
     }
@@ -51,28 +56,28 @@ pub(super) fn call(desk: &mut Desk<'_>, caller: Caller<'_>, method: &str, body: 
 
 /// If the request has no id, the server picks one.
 pub(super) fn grant(
-    desk: &mut Desk<'_>,
+    ctx: &mut ServiceContext<'_>,
     caller: Caller<'_>,
     mut grant: LeaseGrantRequest,
 ) -> Answer {
     while grant.id == 0 {
-        grant.id = (desk.requests.ids.fresh() & i64::MAX as u64) as i64;
+        grant.id = (ctx.requests.ids.fresh() & i64::MAX as u64) as i64;
     }
     let request =
         InternalRaftRequest { lease_grant: Some(grant), ..InternalRaftRequest::default() };
-    desk.write_within_quota(caller, request)
+    ctx.write_within_quota(caller, request)
 }
 
 /// Lists the leases in this member's local state.
-fn leases(desk: &Desk<'_>) -> Body {
-    let leases = desk.state.lessor().leases().into_iter().map(|id| LeaseStatus { id });
+fn leases(ctx: &ServiceContext<'_>) -> Body {
+    let leases = ctx.state.lessor().leases().into_iter().map(|id| LeaseStatus { id });
     Body::new(&LeaseLeasesResponse { header: None, leases: leases.collect() })
 }
 
 /// Reports a lease's remaining TTL. Runs on the leader.
-pub(super) fn time_to_live(desk: &Desk<'_>, request: &LeaseTimeToLiveRequest) -> Body {
-    let (store, lessor) = (desk.state.store(), desk.state.lessor());
-    let mut response = mvcc::request::lease_time_to_live(store, lessor, request, desk.now);
+pub(super) fn time_to_live(ctx: &ServiceContext<'_>, request: &LeaseTimeToLiveRequest) -> Body {
+    let (store, lessor) = (ctx.state.store(), ctx.state.lessor());
+    let mut response = mvcc::request::lease_time_to_live(store, lessor, request, ctx.now);
     response.header = None;
     Body::new(&response)
 }
@@ -80,34 +85,34 @@ pub(super) fn time_to_live(desk: &Desk<'_>, request: &LeaseTimeToLiveRequest) ->
 /// Keep-alives for expired leases, which wait until the lease is revoked.
 #[derive(Default)]
 pub(super) struct Renewals {
-    waiting: Vec<(i64, To)>,
+    waiting: Vec<(i64, Recipient)>,
 }
 
 impl Renewals {
     /// Renews a lease on the primary. For an expired lease, the response waits for its revocation.
-    pub(super) fn renew(&mut self, desk: &mut Desk<'_>, to: To, id: i64) -> Answer {
-        match desk.state.renew_lease(id, desk.now)? {
+    pub(super) fn renew(&mut self, ctx: &mut ServiceContext<'_>, to: Recipient, id: i64) -> Answer {
+        match ctx.state.renew_lease(id, ctx.now)? {
             Renewal::Renewed { ttl_s, clears_checkpoint } => {
                 if clears_checkpoint {
-                    checkpoint(desk, vec![(id, 0)]);
+                    checkpoint(ctx, vec![(id, 0)]);
                 }
                 let response = LeaseKeepAliveResponse { header: None, id, ttl: ttl_s };
-                Ok(Then::Answer(Body::new(&response)))
+                Ok(Disposition::Answer(Body::new(&response)))
             }
             Renewal::Revoking => {
                 self.waiting.push((id, to));
-                Ok(Then::Wait)
+                Ok(Disposition::Wait)
             }
         }
     }
 
     /// Returns the keep-alives that were waiting for this lease's revocation.
-    pub(super) fn take(&mut self, id: i64) -> Vec<(i64, To)> {
+    pub(super) fn take(&mut self, id: i64) -> Vec<(i64, Recipient)> {
         self.waiting.extract_if(.., |(lease, _)| *lease == id).collect()
     }
 
     /// Returns all waiting keep-alives after losing leadership, to be sent to the next leader.
-    pub(super) fn take_all(&mut self) -> Vec<(i64, To)> {
+    pub(super) fn take_all(&mut self) -> Vec<(i64, Recipient)> {
         std::mem::take(&mut self.waiting)
     }
 
@@ -117,26 +122,26 @@ impl Renewals {
 }
 
 /// The primary's periodic check: revokes expired leases and proposes due checkpoints.
-pub(super) fn look(desk: &mut Desk<'_>) {
-    let mut now = desk.now;
-    if desk.flags.has_planted(PlantedBug::LeasesByWallClock) {
+pub(super) fn look(ctx: &mut ServiceContext<'_>) {
+    let mut now = ctx.now;
+    if ctx.flags.has_planted(PlantedBug::LeasesByWallClock) {
         // The lab's clocks start at midnight, so any remainder of a day is an injected clock shift.
-        now += desk.flags.epoch_us % 86_400_000_000;
+        now += ctx.flags.epoch_us % 86_400_000_000;
     }
-    for id in desk.state.expired_leases(now) {
+    for id in ctx.state.expired_leases(now) {
         let request = InternalRaftRequest {
             lease_revoke: Some(LeaseRevokeRequest { id }),
             ..InternalRaftRequest::default()
         };
-        desk.submit_own(Waiter::Nobody, request);
+        ctx.submit_own(Waiter::NoReply, request);
     }
-    if desk.flags.lease_checkpoint {
-        let due = desk.state.due_checkpoints(desk.now);
-        checkpoint(desk, due);
+    if ctx.flags.lease_checkpoint {
+        let due = ctx.state.due_checkpoints(ctx.now);
+        checkpoint(ctx, due);
     }
 }
 
-fn checkpoint(desk: &mut Desk<'_>, due: Vec<(i64, i64)>) {
+fn checkpoint(ctx: &mut ServiceContext<'_>, due: Vec<(i64, i64)>) {
     if due.is_empty() {
         return;
     }
@@ -148,5 +153,5 @@ fn checkpoint(desk: &mut Desk<'_>, due: Vec<(i64, i64)>) {
         })),
         ..InternalRaftRequest::default()
     };
-    desk.submit_own(Waiter::Nobody, request);
+    ctx.submit_own(Waiter::NoReply, request);
 }

@@ -11,14 +11,14 @@ use proto::etcdserverpb::{
 use proto::{Code, Profile, Status, error, method};
 use sha2::{Digest, Sha256};
 
-use super::desk::Desk;
-use super::proposals::To;
-use super::{Answer, Caller, Then, decode, unknown_method, versions};
+use super::context::ServiceContext;
+use super::proposals::Recipient;
+use super::{Answer, Caller, Disposition, decode, unknown_method, versions};
 use crate::body::{Body, Header};
 use crate::{CallId, Micros, limits};
 
 pub(super) fn call(
-    desk: &mut Desk<'_>,
+    ctx: &mut ServiceContext<'_>,
     transfers: &mut Transfers,
     caller: Caller<'_>,
     method: &str,
@@ -26,89 +26,91 @@ pub(super) fn call(
 ) -> Answer {
     match method {
         method::maintenance::STATUS => {
-            desk.check_somebody(caller.metadata)?;
-            Ok(Then::Answer(status(desk)))
+            ctx.require_authenticated(caller.metadata)?;
+            Ok(Disposition::Answer(status(ctx)))
         }
-        method::maintenance::ALARM => alarm(desk, caller, decode(body)?),
+        method::maintenance::ALARM => alarm(ctx, caller, decode(body)?),
         method::maintenance::HASH_KV => {
-            desk.check_root(caller.metadata)?;
-            hash_kv(desk, decode(body)?).map(Then::Answer)
+            ctx.check_root(caller.metadata)?;
+            hash_kv(ctx, decode(body)?).map(Disposition::Answer)
         }
         method::maintenance::HASH => {
-            desk.check_root(caller.metadata)?;
-            let response = HashResponse { header: None, hash: hash(desk) };
-            Ok(Then::Answer(Body::new(&response)))
+            ctx.check_root(caller.metadata)?;
+            let response = HashResponse { header: None, hash: hash(ctx) };
+            Ok(Disposition::Answer(Body::new(&response)))
         }
         method::maintenance::DEFRAGMENT => {
-            desk.check_root(caller.metadata)?;
-            let written = desk.state.defragment(|index| desk.raft.at(index));
-            desk.out.backend(written);
+            ctx.check_root(caller.metadata)?;
+            let written = ctx.state.defragment(|index| ctx.raft.at(index));
+            ctx.out.backend(written);
             // etcd omits the header.
-            Ok(Then::Answer(Body::with(Header::Missing, &DefragmentResponse::default())))
+            Ok(Disposition::Answer(Body::with(Header::Missing, &DefragmentResponse::default())))
         }
         method::maintenance::DOWNGRADE => {
-            desk.check_root(caller.metadata)?;
-            versions::downgrade(desk, caller, &decode(body)?)
+            ctx.check_root(caller.metadata)?;
+            versions::downgrade(ctx, caller, &decode(body)?)
         }
         method::maintenance::MOVE_LEADER => {
             // Up to 3.5 this needs no permission.
-            if desk.flags.profile >= Profile::V3_6 {
-                desk.check_root(caller.metadata)?;
+            if ctx.flags.profile >= Profile::V3_6 {
+                ctx.check_root(caller.metadata)?;
             }
             let request: MoveLeaderRequest = decode(body)?;
-            transfers.begin(desk, caller.to, request.target_id)
+            transfers.begin(ctx, caller.to, request.target_id)
         }
         _ => Err(unknown_method(method)),
     }
 }
 
 /// Since late patches of 3.6, listing alarms requires a user, and changing them requires root.
-fn alarm(desk: &mut Desk<'_>, caller: Caller<'_>, request: AlarmRequest) -> Answer {
-    match desk.flags.profile {
+fn alarm(ctx: &mut ServiceContext<'_>, caller: Caller<'_>, request: AlarmRequest) -> Answer {
+    match ctx.flags.profile {
         // 3.4 does not map auth's errors here either.
         Profile::V3_3 | Profile::V3_4 => {
-            desk.auth_info(caller.metadata).map_err(::auth::Error::unmapped)?;
+            ctx.auth_info(caller.metadata).map_err(::auth::Error::unmapped)?;
         }
         Profile::V3_5 => {}
-        _ if request.action == AlarmAction::Get as i32 => desk.check_somebody(caller.metadata)?,
-        _ => desk.check_root(caller.metadata)?,
+        _ if request.action == AlarmAction::Get as i32 => {
+            ctx.require_authenticated(caller.metadata)?
+        }
+        _ => ctx.check_root(caller.metadata)?,
     }
     let alarm = Some(Box::new(request));
-    desk.write(caller, InternalRaftRequest { alarm, ..InternalRaftRequest::default() })
+    ctx.write(caller, InternalRaftRequest { alarm, ..InternalRaftRequest::default() })
 }
 
-fn status(desk: &Desk<'_>) -> Body {
-    let leader = desk.raft.leader().unwrap_or(0);
+fn status(ctx: &ServiceContext<'_>) -> Body {
+    let leader = ctx.raft.leader().unwrap_or(0);
     let mut errors = Vec::new();
     if leader == 0 {
         errors.push("etcdserver: no leader".to_string());
     }
-    let profile = desk.flags.profile;
+    let profile = ctx.flags.profile;
     // gogo's text format has a trailing space; Go protobuf's, used in 3.7, does not.
-    let alarms = desk.state.alarms().texts().into_iter();
+    let alarms = ctx.state.alarms().texts().into_iter();
     errors.extend(alarms.map(|text| match profile >= Profile::V3_7 {
         true => text.trim_end().to_string(),
         false => text,
     }));
     if profile == Profile::V3_3 {
-        return Body::new(&old_status(desk, leader));
+        return Body::new(&old_status(ctx, leader));
     }
     let is_new = profile >= Profile::V3_6;
-    let downgrade = desk.state.membership().downgrade();
+    let downgrade = ctx.state.membership().downgrade();
     let response = StatusResponse {
         header: None,
-        version: desk.flags.version(),
-        db_size: desk.state.store().size_bytes() as i64,
-        db_size_in_use: desk.state.store().size_in_use_bytes() as i64,
+        version: ctx.flags.version(),
+        db_size: ctx.state.store().size_bytes() as i64,
+        db_size_in_use: ctx.state.store().size_in_use_bytes() as i64,
         leader,
-        raft_index: desk.raft.commit(),
-        raft_term: desk.raft.term(),
-        raft_applied_index: desk.state.applied(),
+        raft_index: ctx.raft.commit(),
+        raft_term: ctx.raft.term(),
+        raft_applied_index: ctx.state.applied(),
         errors,
-        is_learner: desk.is_learner(),
-        storage_version: if is_new { desk.state.storage_version().into() } else { String::new() },
+        is_learner: ctx.is_learner(),
+        storage_version: if is_new { ctx.state.storage_version().into() } else { String::new() },
         db_size_quota: match is_new {
-            true => desk.flags.quota_bytes().unwrap_or(0) as i64,
+            true => ctx.flags.quota_bytes().unwrap_or(0) as i64,
             false => 0,
         },
         downgrade_info: is_new.then(|| DowngradeInfo {
@@ -120,25 +122,25 @@ fn status(desk: &Desk<'_>) -> Body {
 }
 
 /// The Status response of 3.3, which has fewer fields.
-fn old_status(desk: &Desk<'_>, leader: u64) -> StatusResponse {
+fn old_status(ctx: &ServiceContext<'_>, leader: u64) -> StatusResponse {
     StatusResponse {
-        version: desk.flags.version(),
-        db_size: desk.state.store().size_bytes() as i64,
+        version: ctx.flags.version(),
+        db_size: ctx.state.store().size_bytes() as i64,
         leader,
-        raft_index: desk.raft.commit(),
-        raft_term: desk.raft.term(),
+        raft_index: ctx.raft.commit(),
+        raft_term: ctx.raft.term(),
         ..StatusResponse::default()
     }
 }
 
-fn hash_kv(desk: &Desk<'_>, request: HashKvRequest) -> Result<Body, Status> {
-    let hash = desk.state.store().hash_by_rev(request.revision)?;
+fn hash_kv(ctx: &ServiceContext<'_>, request: HashKvRequest) -> Result<Body, Status> {
+    let hash = ctx.state.store().hash_by_rev(request.revision)?;
     let response = HashKvResponse {
         header: None,
         hash: hash.hash,
         compact_revision: hash.compact_revision,
         // Reported since 3.6.
-        hash_revision: match desk.flags.profile >= Profile::V3_6 {
+        hash_revision: match ctx.flags.profile >= Profile::V3_6 {
             true => hash.hash_revision,
             false => 0,
         },
@@ -147,33 +149,39 @@ fn hash_kv(desk: &Desk<'_>, request: HashKvRequest) -> Result<Body, Status> {
 }
 
 /// Streams the database in chunks, each with the number of remaining bytes, then its SHA-256.
-pub(super) fn send_database(desk: &mut Desk<'_>, call: CallId) -> Result<(), Status> {
-    let file = desk.state.database(|index| desk.raft.at(index));
+pub(super) fn send_database(ctx: &mut ServiceContext<'_>, call: CallId) -> Result<(), Status> {
+    let file = ctx.state.database(|index| ctx.raft.at(index));
     let file = file.map_err(|e| Status::new(Code::Internal, e))?;
-    let version = match desk.flags.profile >= Profile::V3_6 {
-        true => desk.state.written_storage_version().unwrap_or_default().to_string(),
+    let version = match ctx.flags.profile >= Profile::V3_6 {
+        true => ctx.state.written_storage_version().unwrap_or_default().to_string(),
         false => String::new(),
     };
     let sum = Bytes::copy_from_slice(&Sha256::digest(&file));
     let mut rest = file;
     while !rest.is_empty() {
         let blob = rest.split_to(rest.len().min(limits::SNAPSHOT_CHUNK_BYTES));
-        send_piece(desk, call, rest.len() as u64, blob, &version);
+        send_piece(ctx, call, rest.len() as u64, blob, &version);
     }
-    send_piece(desk, call, 0, sum, &version);
+    send_piece(ctx, call, 0, sum, &version);
     Ok(())
 }
 
-fn send_piece(desk: &mut Desk<'_>, call: CallId, remaining_bytes: u64, blob: Bytes, version: &str) {
+fn send_piece(
+    ctx: &mut ServiceContext<'_>,
+    call: CallId,
+    remaining_bytes: u64,
+    blob: Bytes,
+    version: &str,
+) {
     let version = version.to_string();
     let piece = SnapshotResponse { header: None, remaining_bytes, blob, version };
-    desk.out.message(call, piece.encode_to_vec().into());
+    ctx.out.message(call, piece.encode_to_vec().into());
 }
 
 /// Hashes the whole backend, except fields that legitimately differ between members.
-fn hash(desk: &Desk<'_>) -> u32 {
+fn hash(ctx: &ServiceContext<'_>) -> u32 {
     let mut crc = 0;
-    desk.state.feed_buckets(|bytes| crc = crc32c::crc32c_append(crc, bytes));
+    ctx.state.feed_buckets(|bytes| crc = crc32c::crc32c_append(crc, bytes));
     crc
 }
 
@@ -184,34 +192,37 @@ pub(super) struct Transfers {
 }
 
 struct Transfer {
-    to: To,
+    to: Recipient,
     target: u64,
     deadline_us: Micros,
 }
 
 impl Transfers {
     /// Starts a transfer to a known voter; the response is sent once it is the leader.
-    fn begin(&mut self, desk: &mut Desk<'_>, to: To, target: u64) -> Answer {
-        if !desk.raft.is_leader() {
+    fn begin(&mut self, ctx: &mut ServiceContext<'_>, to: Recipient, target: u64) -> Answer {
+        if !ctx.raft.is_leader() {
             return Err(error::not_leader());
         }
-        if !desk.state.membership().voters().any(|member| member.id == target) {
+        if !ctx.state.membership().voters().any(|member| member.id == target) {
             return Err(error::bad_leader_transferee());
         }
-        if target == desk.member_id {
-            return Ok(Then::Answer(Body::new(&MoveLeaderResponse::default())));
+        if target == ctx.member_id {
+            return Ok(Disposition::Answer(Body::new(&MoveLeaderResponse::default())));
         }
-        desk.requests.hand_over(target);
-        let deadline_us = desk.now + desk.flags.request_timeout_us();
+        ctx.requests.hand_over(target);
+        let deadline_us = ctx.now + ctx.flags.request_timeout_us();
         self.open.push(Transfer { to, target, deadline_us });
-        Ok(Then::Wait)
+        Ok(Disposition::Wait)
     }
 
     /// Those that are done, or have taken too long.
-    pub(super) fn take_done(&mut self, desk: &Desk<'_>) -> Vec<(To, Result<Body, Status>)> {
-        let leader = desk.raft.leader();
+    pub(super) fn take_done(
+        &mut self,
+        ctx: &ServiceContext<'_>,
+    ) -> Vec<(Recipient, Result<Body, Status>)> {
+        let leader = ctx.raft.leader();
         let done = self.open.extract_if(.., |transfer| {
-            leader == Some(transfer.target) || transfer.deadline_us <= desk.now
+            leader == Some(transfer.target) || transfer.deadline_us <= ctx.now
         });
         let result = |transfer: Transfer| {
             let result = if leader == Some(transfer.target) {

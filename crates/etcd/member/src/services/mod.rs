@@ -2,13 +2,13 @@
 //!
 //! Mirrors `etcdserver/api` (`v3rpc`, `v3lock`, `v3election`, `etcdhttp`, `v2http`), `v3_server.go`
 //! and the background work of `server.go`: lease expiry, version monitoring, automatic compaction
-//! and timeouts. Each file is one service. Its only context is a [`Desk`], through which it reads
-//! the state and the time, proposes, waits for a read index and responds. Each service keeps its
-//! own state in a struct that no other service touches.
+//! and timeouts. Each file is one service. Its only context is a [`ServiceContext`], through which
+//! it reads the state and the time, proposes, waits for a read index and responds. Each service
+//! keeps its own state in a struct that no other service touches.
 //!
 //! Requests are validated before they enter the log, in etcd's order and with etcd's messages. A
 //! service returns its result as a value ([`Answer`]). Only [`Services`] delivers results, because
-//! the recipient may be another service ([`To`]).
+//! the recipient may be another service ([`Recipient`]).
 //!
 //! TLS between members is modelled outside this crate, in `cluster::peer_tls`.
 
@@ -17,7 +17,7 @@ mod clients;
 mod cluster;
 mod compactor;
 mod concurrency;
-mod desk;
+mod context;
 mod forward;
 mod http;
 mod ids;
@@ -41,18 +41,18 @@ use proto::{Code, Metadata, Status};
 
 use crate::body::Body;
 
-use proposals::To;
+use proposals::Recipient;
 
 pub(crate) use clients::Clients;
-pub(crate) use desk::Desk;
+pub(crate) use context::ServiceContext;
 pub(crate) use quota::is_over_quota;
 pub(crate) use requests::Requests;
 pub(crate) use routes::{Applied, Services};
 
 /// A service's result for a call.
-type Answer = Result<Then, Status>;
+type Answer = Result<Disposition, Status>;
 
-enum Then {
+enum Disposition {
     Answer(Body),
     /// The answer comes later.
     Wait,
@@ -64,7 +64,7 @@ enum Then {
 #[derive(Clone, Copy)]
 struct Caller<'a> {
     /// Where the answer goes.
-    to: To,
+    to: Recipient,
     metadata: &'a Metadata,
 }
 

@@ -13,7 +13,7 @@ use crate::{CallId, Micros};
 
 /// The recipient of a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum To {
+pub(super) enum Recipient {
     Call(CallId),
     /// The stream of keep-alives with this number.
     KeepAlive(CallId),
@@ -28,12 +28,15 @@ pub(super) enum To {
     },
 }
 
-impl To {
+impl Recipient {
     /// The client call that it belongs to; `None` for a peer.
     pub(super) fn call(self) -> Option<CallId> {
         match self {
-            To::Call(call) | To::KeepAlive(call) | To::Recipe(call) | To::Http(call) => Some(call),
-            To::Peer { .. } => None,
+            Recipient::Call(call)
+            | Recipient::KeepAlive(call)
+            | Recipient::Recipe(call)
+            | Recipient::Http(call) => Some(call),
+            Recipient::Peer { .. } => None,
         }
     }
 }
@@ -41,21 +44,21 @@ impl To {
 /// The party waiting for a request to be applied.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Waiter {
-    Client(To),
+    Client(Recipient),
     /// A login whose password was checked at this auth revision.
     Login {
-        to: To,
+        to: Recipient,
         request: AuthenticateRequest,
         auth_revision: u64,
     },
     /// A client whose request exceeded the quota; it gets the error once the alarm is applied.
-    NoSpace(To),
+    NoSpace(Recipient),
     /// A downgrade, answered with the cluster's version.
-    Downgrade(To),
+    Downgrade(Recipient),
     /// The publication of this member's name and client URLs.
     Publish,
     /// An internal request with no response.
-    Nobody,
+    NoReply,
 }
 
 impl Waiter {
@@ -65,7 +68,7 @@ impl Waiter {
             | Waiter::NoSpace(to)
             | Waiter::Downgrade(to)
             | Waiter::Login { to, .. } => to.call(),
-            Waiter::Publish | Waiter::Nobody => None,
+            Waiter::Publish | Waiter::NoReply => None,
         }
     }
 }

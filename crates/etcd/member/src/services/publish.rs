@@ -5,7 +5,7 @@ use proto::Profile;
 use proto::etcdserverpb::InternalRaftRequest;
 use proto::membershippb::{Attributes, ClusterMemberAttrSetRequest};
 
-use super::desk::Desk;
+use super::context::ServiceContext;
 use super::proposals::Waiter;
 use crate::state;
 
@@ -20,26 +20,26 @@ pub(super) enum Publication {
 
 impl Publication {
     /// Proposes this member's name and client URLs once it has a leader.
-    pub(super) fn advance(&mut self, desk: &mut Desk<'_>) {
-        if *self != Publication::Due || desk.raft.leader().is_none() {
+    pub(super) fn advance(&mut self, ctx: &mut ServiceContext<'_>) {
+        if *self != Publication::Due || ctx.raft.leader().is_none() {
             return;
         }
         let attributes = Attributes {
-            name: desk.flags.name.clone(),
-            client_urls: desk.flags.advertise_client_urls.clone(),
+            name: ctx.flags.name.clone(),
+            client_urls: ctx.flags.advertise_client_urls.clone(),
         };
         *self = Publication::UnderWay;
-        if desk.flags.profile < Profile::V3_6 {
-            return desk.submit_v2(Waiter::Publish, state::publish(desk.member_id, &attributes));
+        if ctx.flags.profile < Profile::V3_6 {
+            return ctx.submit_v2(Waiter::Publish, state::publish(ctx.member_id, &attributes));
         }
         let set = ClusterMemberAttrSetRequest {
-            member_id: desk.member_id,
+            member_id: ctx.member_id,
             member_attributes: Some(attributes),
         };
         let request = InternalRaftRequest {
             cluster_member_attr_set: Some(Box::new(set)),
             ..InternalRaftRequest::default()
         };
-        desk.submit_own(Waiter::Publish, request);
+        ctx.submit_own(Waiter::Publish, request);
     }
 }

@@ -9,12 +9,12 @@ use std::collections::VecDeque;
 use auth::AuthInfo;
 use proto::etcdserverpb::{AuthenticateRequest, RangeRequest, TxnRequest};
 
-use super::proposals::To;
+use super::proposals::Recipient;
 use crate::{CallId, Micros, limits};
 
 /// A call that must not be answered before its read index is applied.
 pub(super) struct Read {
-    pub(super) to: To,
+    pub(super) to: Recipient,
     pub(super) what: What,
     pub(super) deadline_us: Micros,
 }

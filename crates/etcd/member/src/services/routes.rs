@@ -10,19 +10,19 @@ use proto::{Code, Metadata, Status, error, method};
 
 use super::compactor::Compactor;
 use super::concurrency::Recipes;
-use super::desk::Desk;
+use super::context::ServiceContext;
 use super::forward::Forwards;
 use super::http::Http;
 use super::lease::Renewals;
 use super::maintenance::Transfers;
-use super::proposals::{To, Waiter};
+use super::proposals::{Recipient, Waiter};
 use super::publish::Publication;
 use super::reads::{Read, What};
 use super::tls::{self, Tls};
 use super::versions::{self, Versions};
 use super::watch::Watch;
 use super::{
-    Answer, Caller, Then, auth, cluster, kv, lease, maintenance, malformed, timeouts,
+    Answer, Caller, Disposition, auth, cluster, kv, lease, maintenance, malformed, timeouts,
     unknown_method,
 };
 use crate::body::{Body, Header};
@@ -80,89 +80,89 @@ impl Services {
     /// One of the two calls of a TLS handshake.
     pub(crate) fn handshake(
         &mut self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         call: CallId,
         method: &str,
         request: &Bytes,
     ) {
-        tls::handshake(&mut self.tls, desk, call, method, request);
+        tls::handshake(&mut self.tls, ctx, call, method, request);
     }
 
     /// Adds the connection's identity to a call's metadata. Returns `None`, after failing the call,
     /// if the connection does not exist.
     pub(crate) fn on_connection(
         &self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         call: CallId,
         metadata: Metadata,
     ) -> Option<Metadata> {
-        tls::on_connection(&self.tls, desk, call, metadata)
+        tls::on_connection(&self.tls, ctx, call, metadata)
     }
 
     /// A unary call.
     pub(crate) fn call(
         &mut self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         call: CallId,
         method: &str,
         metadata: &Metadata,
         request: Bytes,
     ) {
         if method == proto::http::METHOD {
-            return self.http_call(desk, call, metadata, request);
+            return self.http_call(ctx, call, metadata, request);
         }
-        let caller = Caller { to: To::Call(call), metadata };
-        let answer = self.dispatch(desk, caller, method, request);
-        self.deliver(desk, To::Call(call), answer);
+        let caller = Caller { to: Recipient::Call(call), metadata };
+        let answer = self.dispatch(ctx, caller, method, request);
+        self.deliver(ctx, Recipient::Call(call), answer);
     }
 
     /// Dispatches a call to the service that its method names.
     pub(super) fn dispatch(
         &mut self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         caller: Caller<'_>,
         method: &str,
         request: Bytes,
     ) -> Answer {
-        admit(desk, method, caller.metadata, &request)?;
+        admit(ctx, method, caller.metadata, &request)?;
         let service = method.rsplit_once('/').map_or("", |(service, _)| service);
         match service {
-            "/etcdserverpb.KV" => kv::call(desk, caller, method, request),
-            "/etcdserverpb.Lease" => lease::call(desk, caller, method, request),
-            "/etcdserverpb.Auth" => auth::call(desk, caller, method, request),
-            "/etcdserverpb.Cluster" => cluster::call(desk, caller, method, request),
+            "/etcdserverpb.KV" => kv::call(ctx, caller, method, request),
+            "/etcdserverpb.Lease" => lease::call(ctx, caller, method, request),
+            "/etcdserverpb.Auth" => auth::call(ctx, caller, method, request),
+            "/etcdserverpb.Cluster" => cluster::call(ctx, caller, method, request),
             "/etcdserverpb.Maintenance" => {
-                maintenance::call(desk, &mut self.transfers, caller, method, request)
+                maintenance::call(ctx, &mut self.transfers, caller, method, request)
             }
             "/v3lockpb.Lock" | "/v3electionpb.Election" => {
-                self.recipes.call(desk, &mut self.watch, caller, method, request)
+                self.recipes.call(ctx, &mut self.watch, caller, method, request)
             }
             _ => Err(unknown_method(method)),
         }
     }
 
     /// The caller gave up or went away.
-    pub(crate) fn cancel(&mut self, desk: &mut Desk<'_>, call: CallId) {
-        desk.requests.cancel(call);
+    pub(crate) fn cancel(&mut self, ctx: &mut ServiceContext<'_>, call: CallId) {
+        ctx.requests.cancel(call);
         self.forwards.cancel(call);
         self.renewals.cancel(call);
         self.transfers.cancel(call);
-        self.http.cancel(desk, call);
-        self.close_stream(desk, call);
-        self.recipes.cancel(desk, &mut self.watch, call);
+        self.http.cancel(ctx, call);
+        self.close_stream(ctx, call);
+        self.recipes.cancel(ctx, &mut self.watch, call);
     }
 
     /// Sends the watch hub's pending responses with this member's header. Returns whether recipes
     /// have issued new requests, which must be handled in the same turn.
-    pub(crate) fn send_watch_responses(&mut self, desk: &mut Desk<'_>) -> bool {
+    pub(crate) fn send_watch_responses(&mut self, ctx: &mut ServiceContext<'_>) -> bool {
         for (call, mut response) in self.watch.take() {
             if self.recipes.is_open(call) {
-                self.recipes.watched(desk, &mut self.watch, call, response);
+                self.recipes.watched(ctx, &mut self.watch, call, response);
                 continue;
             }
             let revision = response.header.take().map_or(0, |header| header.revision);
-            let message = desk.with_header(Body::with(Header::of_revision(revision), &response));
-            desk.out.message(call, self.http.watched(call, message));
+            let message = ctx.with_header(Body::with(Header::of_revision(revision), &response));
+            ctx.out.message(call, self.http.watched(call, message));
         }
         self.recipes.take_busy()
     }
@@ -171,207 +171,207 @@ impl Services {
 /// Ticks, and events from raft and the log.
 impl Services {
     /// Advances all services by one tick.
-    pub(crate) fn tick(&mut self, desk: &mut Desk<'_>, ticks: u64) {
-        self.expire(desk);
-        self.ask_again(desk);
-        self.http.tick(desk);
-        let election_ticks = (desk.flags.election_timeout_us() / limits::TICK_US).max(1);
+    pub(crate) fn tick(&mut self, ctx: &mut ServiceContext<'_>, ticks: u64) {
+        self.expire(ctx);
+        self.retry_forwards(ctx);
+        self.http.tick(ctx);
+        let election_ticks = (ctx.flags.election_timeout_us() / limits::TICK_US).max(1);
         if ticks.is_multiple_of(election_ticks) {
-            let has_leader = desk.raft.leader().is_some();
-            for (call, status) in desk.clients.streams.look_for_leader(has_leader) {
-                self.close_stream(desk, call);
-                desk.reply(call, Err(status));
+            let has_leader = ctx.raft.leader().is_some();
+            for (call, status) in ctx.clients.streams.check_leader(has_leader) {
+                self.close_stream(ctx, call);
+                ctx.reply(call, Err(status));
             }
         }
-        for (to, result) in self.transfers.take_done(desk) {
-            self.answer(desk, to, 0, result);
+        for (to, result) in self.transfers.take_done(ctx) {
+            self.answer(ctx, to, 0, result);
         }
-        if desk.raft.is_leader() {
-            self.lead_on(desk, ticks);
+        if ctx.raft.is_leader() {
+            self.leader_tick(ctx, ticks);
         }
-        self.compactor.look(desk);
+        self.compactor.look(ctx);
         if ticks.is_multiple_of(limits::VERSION_CHECK_TICKS) {
-            desk.state.follow_cluster_version();
+            ctx.state.follow_cluster_version();
         }
-        self.watch.sync(desk);
+        self.watch.sync(ctx);
     }
 
     /// The leader's periodic work.
-    fn lead_on(&mut self, desk: &mut Desk<'_>, ticks: u64) {
+    fn leader_tick(&mut self, ctx: &mut ServiceContext<'_>, ticks: u64) {
         if ticks.is_multiple_of(limits::LEASE_CHECK_TICKS) {
-            lease::look(desk);
+            lease::look(ctx);
         }
         // The leader proposes its time, so that all members expire the same v2 keys.
-        if ticks.is_multiple_of(limits::V2_SYNC_TICKS) && desk.state.v2().has_ttl_keys() {
-            let time = desk.unix_ns();
+        if ticks.is_multiple_of(limits::V2_SYNC_TICKS) && ctx.state.v2().has_ttl_keys() {
+            let time = ctx.unix_ns();
             let request = Request { method: "SYNC".into(), time, ..Request::default() };
-            desk.submit_v2(Waiter::Nobody, request);
+            ctx.submit_v2(Waiter::NoReply, request);
         }
         if ticks.is_multiple_of(limits::VERSION_CHECK_TICKS) {
-            self.versions.monitor(desk);
+            self.versions.monitor(ctx);
         }
     }
 
     /// Fails proposals and reads that have reached the server's timeout.
-    fn expire(&mut self, desk: &mut Desk<'_>) {
-        for expired in desk.requests.proposals.expired(desk.now, desk.flags.request_timeout_us()) {
-            let status = timeouts::status(desk, &expired);
-            desk.counters.proposals_failed += 1;
+    fn expire(&mut self, ctx: &mut ServiceContext<'_>) {
+        for expired in ctx.requests.proposals.expired(ctx.now, ctx.flags.request_timeout_us()) {
+            let status = timeouts::status(ctx, &expired);
+            ctx.counters.proposals_failed += 1;
             match expired.waiter {
                 Waiter::Client(to) | Waiter::Login { to, .. } | Waiter::Downgrade(to) => {
-                    self.answer(desk, to, 0, Err(status));
+                    self.answer(ctx, to, 0, Err(status));
                 }
-                Waiter::NoSpace(to) => self.answer(desk, to, 0, Err(error::no_space())),
+                Waiter::NoSpace(to) => self.answer(ctx, to, 0, Err(error::no_space())),
                 Waiter::Publish => self.publication = Publication::Due,
-                Waiter::Nobody => {}
+                Waiter::NoReply => {}
             }
         }
-        for read in desk.requests.reads.expired(desk.now) {
-            desk.counters.slow_read_indexes += 1;
-            self.answer(desk, read.to, 0, Err(error::timeout()));
+        for read in ctx.requests.reads.expired(ctx.now) {
+            ctx.counters.slow_read_indexes += 1;
+            self.answer(ctx, read.to, 0, Err(error::timeout()));
         }
     }
 
     /// Called at the end of each turn: publishes the member's attributes if still due.
-    pub(crate) fn publish(&mut self, desk: &mut Desk<'_>) {
+    pub(crate) fn publish(&mut self, ctx: &mut ServiceContext<'_>) {
         // A joining member waits for the cluster version before it sets its storage version.
-        if desk.flags.join.is_none() {
-            desk.state.follow_cluster_version();
+        if ctx.flags.join.is_none() {
+            ctx.state.follow_cluster_version();
         }
-        self.publication.advance(desk);
+        self.publication.advance(ctx);
     }
 
     /// A new leader was elected: fails the reads that were sent to the previous one.
-    pub(crate) fn leader_elected(&mut self, desk: &mut Desk<'_>) {
-        for read in desk.requests.reads.leader_changed() {
-            self.answer(desk, read.to, 0, Err(error::leader_changed()));
+    pub(crate) fn leader_elected(&mut self, ctx: &mut ServiceContext<'_>) {
+        for read in ctx.requests.reads.leader_changed() {
+            self.answer(ctx, read.to, 0, Err(error::leader_changed()));
         }
     }
 
     /// The role may have changed: promotes or demotes the lessor, whose primary is the leader.
-    pub(crate) fn role_changed(&mut self, desk: &mut Desk<'_>) {
-        let leads = desk.raft.is_leader();
+    pub(crate) fn role_changed(&mut self, ctx: &mut ServiceContext<'_>) {
+        let leads = ctx.raft.is_leader();
         if leads == self.leads {
             return;
         }
         self.leads = leads;
         if leads {
-            return desk.state.promote_lessor(desk.now, desk.flags.election_timeout_us());
+            return ctx.state.promote_lessor(ctx.now, ctx.flags.election_timeout_us());
         }
-        desk.state.demote_lessor();
+        ctx.state.demote_lessor();
         // Waiting renewals go to the next leader.
         for (id, to) in self.renewals.take_all() {
             match to {
-                To::Peer { .. } => self.answer(desk, to, 0, Err(error::not_leader())),
-                to => self.renew(desk, to, id),
+                Recipient::Peer { .. } => self.answer(ctx, to, 0, Err(error::not_leader())),
+                to => self.renew(ctx, to, id),
             }
         }
     }
 
     /// The first entry of this leader's term is applied (`forceVersionC`).
-    pub(crate) fn term_begun(&mut self, desk: &mut Desk<'_>) {
-        if desk.raft.is_leader() {
-            self.versions.monitor(desk);
+    pub(crate) fn term_begun(&mut self, ctx: &mut ServiceContext<'_>) {
+        if ctx.raft.is_leader() {
+            self.versions.monitor(ctx);
         }
     }
 
     /// Answers the reads whose read index is now applied.
-    pub(crate) fn answer_reads(&mut self, desk: &mut Desk<'_>) {
-        for Read { to, what, .. } in desk.requests.reads.ready(desk.state.applied()) {
+    pub(crate) fn answer_reads(&mut self, ctx: &mut ServiceContext<'_>) {
+        for Read { to, what, .. } in ctx.requests.reads.ready(ctx.state.applied()) {
             let answer = match what {
                 What::Range(request, info) => {
-                    kv::read_range(&desk.state, &request, &info).map(Then::Answer)
+                    kv::read_range(&ctx.state, &request, &info).map(Disposition::Answer)
                 }
                 What::Txn(request, info) => {
-                    kv::read_txn(&desk.state, &request, &info).map(Then::Answer)
+                    kv::read_txn(&ctx.state, &request, &info).map(Disposition::Answer)
                 }
-                What::MemberList => Ok(Then::Answer(cluster::list(desk))),
-                What::Password(request) => auth::log_in(desk, to, request),
+                What::MemberList => Ok(Disposition::Answer(cluster::list(ctx))),
+                What::Password(request) => auth::log_in(ctx, to, request),
             };
-            self.deliver(desk, to, answer);
+            self.deliver(ctx, to, answer);
         }
     }
 
     /// Handles an applied v3 request.
     pub(crate) fn applied(
         &mut self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         request: &InternalRaftRequest,
         applied: Applied,
     ) {
         let Applied { outcome: Outcome { mut reply, changes, .. }, is_full, is_replayed } = applied;
-        let index = desk.state.applied();
-        self.watch.notify(&desk.state, &changes);
+        let index = ctx.state.applied();
+        self.watch.notify(&ctx.state, &changes);
         if let Some(revoke) = &request.lease_revoke
             && reply.is_ok()
         {
             for (_, to) in self.renewals.take(revoke.id) {
-                self.answer(desk, to, 0, Err(error::lease_not_found()));
+                self.answer(ctx, to, 0, Err(error::lease_not_found()));
             }
         }
         if let Some(login) = &request.authenticate
             && reply.is_ok()
         {
-            reply = auth::give_token(desk, login, index);
+            reply = auth::give_token(ctx, login, index);
         }
         if reply.is_ok() {
-            desk.clients.tokens.applied(request);
+            ctx.clients.tokens.applied(request);
         }
-        self.http.tell_watchers(desk);
+        self.http.notify_watchers(ctx);
         if is_replayed && request.authenticate.is_some() {
-            desk.clients.tokens.clear();
+            ctx.clients.tokens.clear();
         }
-        let waiter = desk.requests.proposals.applied(state::request_id(request));
+        let waiter = ctx.requests.proposals.applied(state::request_id(request));
         let is_full = is_full && reply.is_ok();
         if is_full && !is_replayed {
-            return self.applied_without_space(desk, waiter);
+            return self.applied_without_space(ctx, waiter);
         }
         let Some(waiter) = waiter else { return };
         let result = if is_full { Err(error::no_space()) } else { reply };
         match waiter {
-            Waiter::Client(to) => self.answer(desk, to, index, result),
+            Waiter::Client(to) => self.answer(ctx, to, index, result),
             Waiter::Login { to, request, auth_revision } => {
-                if result.is_ok() && auth_revision != desk.state.auth().revision() {
-                    let answer = auth::log_in(desk, to, request);
-                    return self.deliver(desk, to, answer);
+                if result.is_ok() && auth_revision != ctx.state.auth().revision() {
+                    let answer = auth::log_in(ctx, to, request);
+                    return self.deliver(ctx, to, answer);
                 }
-                self.answer(desk, to, index, result);
+                self.answer(ctx, to, index, result);
             }
             Waiter::Downgrade(to) => {
-                let result = result.map(|_| versions::cluster_version(desk));
-                self.answer(desk, to, index, result);
+                let result = result.map(|_| versions::cluster_version(ctx));
+                self.answer(ctx, to, index, result);
             }
-            Waiter::NoSpace(to) => self.answer(desk, to, 0, Err(error::no_space())),
+            Waiter::NoSpace(to) => self.answer(ctx, to, 0, Err(error::no_space())),
             Waiter::Publish => self.publication = Publication::Done,
-            Waiter::Nobody => {}
+            Waiter::NoReply => {}
         }
     }
 
     /// The request was applied but exceeded the quota: raises the alarm, then responds. Each member
     /// raises its own alarm.
-    fn applied_without_space(&mut self, desk: &mut Desk<'_>, waiter: Option<Waiter>) {
+    fn applied_without_space(&mut self, ctx: &mut ServiceContext<'_>, waiter: Option<Waiter>) {
         let to = match waiter {
             Some(Waiter::Client(to)) => Some(to),
             _ => None,
         };
-        if let Err(status) = desk.raise_no_space(to)
+        if let Err(status) = ctx.raise_no_space(to)
             && let Some(to) = to
         {
-            self.answer(desk, to, 0, Err(status));
+            self.answer(ctx, to, 0, Err(status));
         }
     }
 
     /// Handles an applied v2 request.
     pub(crate) fn applied_v2(
         &mut self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         request: &Request,
         applied: state::Applied,
     ) {
-        self.http.tell_watchers(desk);
-        match desk.requests.proposals.applied(request.id) {
-            Some(Waiter::Client(To::Http(call))) => {
-                self.http.applied(desk, call, desk.state.applied(), applied);
+        self.http.notify_watchers(ctx);
+        match ctx.requests.proposals.applied(request.id) {
+            Some(Waiter::Client(Recipient::Http(call))) => {
+                self.http.applied(ctx, call, ctx.state.applied(), applied);
             }
             Some(Waiter::Publish) => self.publication = Publication::Done,
             _ => {}
@@ -381,18 +381,18 @@ impl Services {
     /// Handles a membership change that was applied or rejected.
     pub(crate) fn changed(
         &mut self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         change: &Change,
         checked: Result<(), Status>,
     ) {
-        self.http.tell_watchers(desk);
+        self.http.notify_watchers(ctx);
         // Bootstrap changes have no waiter.
         if change.id == 0 {
             return;
         }
-        if let Some(Waiter::Client(to)) = desk.requests.proposals.applied(change.id) {
-            let result = checked.map(|()| cluster::changed(desk, change));
-            self.answer(desk, to, desk.state.applied(), result);
+        if let Some(Waiter::Client(to)) = ctx.requests.proposals.applied(change.id) {
+            let result = checked.map(|()| cluster::changed(ctx, change));
+            self.answer(ctx, to, ctx.state.applied(), result);
         }
     }
 }
@@ -401,127 +401,135 @@ impl Services {
 impl Services {
     /// A peer runs this release.
     pub(crate) fn peer_version(&mut self, peer: u64, version: &str) {
-        self.versions.told(peer, version);
+        self.versions.record_version(peer, version);
     }
 
     /// Handles a request that a peer forwarded to the leader.
     pub(crate) fn peer_asks(
         &mut self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         (peer, number): (u64, u64),
         method: &str,
         body: &[u8],
     ) {
-        let to = To::Peer { peer, number };
-        if desk.raft.is_leader() {
-            return self.lead(desk, to, method, body);
+        let to = Recipient::Peer { peer, number };
+        if ctx.raft.is_leader() {
+            return self.lead(ctx, to, method, body);
         }
         // This member is no longer the leader; the peer will retry with the next one.
-        self.answer(desk, to, 0, Err(error::not_leader()));
+        self.answer(ctx, to, 0, Err(error::not_leader()));
     }
 
     /// The leader has answered.
     pub(crate) fn peer_answers(
         &mut self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         number: u64,
         result: Result<Vec<u8>, Status>,
     ) {
         if let Some((to, result)) = self.forwards.answered(number, result) {
-            self.answer(desk, to, 0, result);
+            self.answer(ctx, to, 0, result);
         }
     }
 
     /// Resends forwarded requests after a leader change, and fails those that have timed out.
-    fn ask_again(&mut self, desk: &mut Desk<'_>) {
-        for ask in self.forwards.take_over(desk.now) {
-            self.answer(desk, ask.to, 0, Err(error::timeout()));
+    fn retry_forwards(&mut self, ctx: &mut ServiceContext<'_>) {
+        for ask in self.forwards.take_expired(ctx.now) {
+            self.answer(ctx, ask.to, 0, Err(error::timeout()));
         }
         for number in self.forwards.numbers() {
-            self.send_ask(desk, number);
+            self.send_ask(ctx, number);
         }
     }
 
-    fn send_ask(&mut self, desk: &mut Desk<'_>, number: u64) {
-        if let Some(ask) = self.forwards.send(desk, number) {
-            self.lead(desk, ask.to, ask.method, &ask.body);
+    fn send_ask(&mut self, ctx: &mut ServiceContext<'_>, number: u64) {
+        if let Some(ask) = self.forwards.send(ctx, number) {
+            self.lead(ctx, ask.to, ask.method, &ask.body);
         }
     }
 
     /// Serves a request that only the leader can handle.
-    fn lead(&mut self, desk: &mut Desk<'_>, to: To, method: &str, body: &[u8]) {
+    fn lead(&mut self, ctx: &mut ServiceContext<'_>, to: Recipient, method: &str, body: &[u8]) {
         let answer = match method {
             method::lease::LEASE_KEEP_ALIVE => LeaseKeepAliveRequest::decode(body)
                 .map_err(|e| malformed(&e))
-                .and_then(|request| self.renewals.renew(desk, to, request.id)),
+                .and_then(|request| self.renewals.renew(ctx, to, request.id)),
             method::lease::LEASE_TIME_TO_LIVE => LeaseTimeToLiveRequest::decode(body)
                 .map_err(|e| malformed(&e))
-                .map(|request| Then::Answer(lease::time_to_live(desk, &request))),
+                .map(|request| Disposition::Answer(lease::time_to_live(ctx, &request))),
             method::cluster::MEMBER_PROMOTE => MemberPromoteRequest::decode(body)
                 .map_err(|e| malformed(&e))
-                .and_then(|request| cluster::promote(desk, to, request.id)),
+                .and_then(|request| cluster::promote(ctx, to, request.id)),
             other => Err(unknown_method(other)),
         };
-        self.deliver(desk, to, answer);
+        self.deliver(ctx, to, answer);
     }
 }
 
 /// Delivery of responses.
 impl Services {
-    pub(super) fn deliver(&mut self, desk: &mut Desk<'_>, to: To, answer: Answer) {
+    pub(super) fn deliver(&mut self, ctx: &mut ServiceContext<'_>, to: Recipient, answer: Answer) {
         match answer {
-            Ok(Then::Answer(body)) => self.answer(desk, to, 0, Ok(body)),
-            Ok(Then::Wait) => {}
-            Ok(Then::AskLeader(method, body)) => {
-                let number = self.forwards.add(desk, to, method, body);
-                self.send_ask(desk, number);
+            Ok(Disposition::Answer(body)) => self.answer(ctx, to, 0, Ok(body)),
+            Ok(Disposition::Wait) => {}
+            Ok(Disposition::AskLeader(method, body)) => {
+                let number = self.forwards.add(ctx, to, method, body);
+                self.send_ask(ctx, number);
             }
-            Err(status) => self.answer(desk, to, 0, Err(status)),
+            Err(status) => self.answer(ctx, to, 0, Err(status)),
         }
     }
 
     /// Sends a result to its recipient.
-    fn answer(&mut self, desk: &mut Desk<'_>, to: To, index: u64, result: Result<Body, Status>) {
+    fn answer(
+        &mut self,
+        ctx: &mut ServiceContext<'_>,
+        to: Recipient,
+        index: u64,
+        result: Result<Body, Status>,
+    ) {
         match to {
-            To::Call(call) => {
+            Recipient::Call(call) => {
                 let index = if result.is_ok() { index } else { 0 };
-                let result = result.map(|body| desk.with_header(body));
-                desk.out.reply(call, result, index);
+                let result = result.map(|body| ctx.with_header(body));
+                ctx.out.reply(call, result, index);
             }
-            To::KeepAlive(call) => self.keep_alive_answered(desk, call, result),
-            To::Recipe(call) => self.recipes.answered(desk, &mut self.watch, call, index, result),
-            To::Http(call) => self.http.answered(desk, call, result),
-            To::Peer { peer, number } => {
+            Recipient::KeepAlive(call) => self.keep_alive_answered(ctx, call, result),
+            Recipient::Recipe(call) => {
+                self.recipes.answered(ctx, &mut self.watch, call, index, result)
+            }
+            Recipient::Http(call) => self.http.answered(ctx, call, result),
+            Recipient::Peer { peer, number } => {
                 let result = result.map(|body| body.bytes);
-                desk.out.tell(peer, &PeerMessage::Answer { number, result });
+                ctx.out.send_peer_message(peer, &PeerMessage::Answer { number, result });
             }
         }
     }
 
     /// Asks the leader to renew a lease.
-    pub(super) fn renew(&mut self, desk: &mut Desk<'_>, to: To, id: i64) {
+    pub(super) fn renew(&mut self, ctx: &mut ServiceContext<'_>, to: Recipient, id: i64) {
         let body = LeaseKeepAliveRequest { id }.encode_to_vec().into();
-        self.deliver(desk, to, Ok(Then::AskLeader(method::lease::LEASE_KEEP_ALIVE, body)));
+        self.deliver(ctx, to, Ok(Disposition::AskLeader(method::lease::LEASE_KEEP_ALIVE, body)));
     }
 }
 
 /// The checks before every service: gRPC's size limit, then etcd's interceptors.
 fn admit(
-    desk: &Desk<'_>,
+    ctx: &ServiceContext<'_>,
     method: &str,
     metadata: &Metadata,
     request: &Bytes,
 ) -> Result<(), Status> {
-    let bytes_max = desk.flags.max_request_bytes as usize + limits::GRPC_OVERHEAD_BYTES;
+    let bytes_max = ctx.flags.max_request_bytes as usize + limits::GRPC_OVERHEAD_BYTES;
     if request.len() > bytes_max {
         let text =
             format!("grpc: received message larger than max ({} vs. {bytes_max})", request.len());
         return Err(Status::new(Code::ResourceExhausted, text));
     }
-    if desk.is_learner() && !is_for_learners(method, request) {
-        return Err(desk.not_for_learners());
+    if ctx.is_learner() && !is_for_learners(method, request) {
+        return Err(ctx.not_for_learners());
     }
-    if metadata.require_leader && desk.raft.leader().is_none() {
+    if metadata.require_leader && ctx.raft.leader().is_none() {
         return Err(error::no_leader());
     }
     Ok(())

@@ -12,9 +12,9 @@ use proto::etcdserverpb::{LeaseKeepAliveRequest, LeaseKeepAliveResponse};
 use proto::{Code, Metadata, Profile, Status, error, method};
 
 use super::clients::Kind;
-use super::desk::Desk;
+use super::context::ServiceContext;
 use super::maintenance::send_database;
-use super::proposals::To;
+use super::proposals::Recipient;
 use super::routes::Services;
 use super::{decode, unknown_method};
 use crate::CallId;
@@ -23,7 +23,7 @@ use crate::body::{Body, Header};
 impl Services {
     pub(crate) fn open(
         &mut self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         call: CallId,
         method: &str,
         metadata: Metadata,
@@ -36,53 +36,53 @@ impl Services {
             method::maintenance::SNAPSHOT => Kind::Snapshot,
             method::election::OBSERVE => Kind::Observe { asked: false },
             proto::http::METHOD => Kind::Http { asked: false },
-            other => return desk.reply(call, Err(unknown_method(other))),
+            other => return ctx.reply(call, Err(unknown_method(other))),
         };
         if let Kind::Http { .. } = kind {
-            return desk.clients.streams.insert(call, metadata, kind);
+            return ctx.clients.streams.insert(call, metadata, kind);
         }
         // Since 3.5 a learner serves Snapshot.
-        let gives = matches!(kind, Kind::Snapshot) && desk.flags.profile >= Profile::V3_5;
-        if desk.is_learner() && !gives {
-            return desk.reply(call, Err(desk.not_for_learners()));
+        let gives = matches!(kind, Kind::Snapshot) && ctx.flags.profile >= Profile::V3_5;
+        if ctx.is_learner() && !gives {
+            return ctx.reply(call, Err(ctx.not_for_learners()));
         }
-        if metadata.require_leader && desk.raft.leader().is_none() {
-            return desk.reply(call, Err(error::no_leader()));
+        if metadata.require_leader && ctx.raft.leader().is_none() {
+            return ctx.reply(call, Err(error::no_leader()));
         }
         if matches!(kind, Kind::Watch) {
-            self.watch.open(desk, call);
+            self.watch.open(ctx, call);
         }
-        desk.clients.streams.insert(call, metadata, kind);
+        ctx.clients.streams.insert(call, metadata, kind);
     }
 
-    pub(crate) fn message(&mut self, desk: &mut Desk<'_>, call: CallId, message: Bytes) {
-        let Some(stream) = desk.clients.streams.get_mut(call) else { return };
+    pub(crate) fn message(&mut self, ctx: &mut ServiceContext<'_>, call: CallId, message: Bytes) {
+        let Some(stream) = ctx.clients.streams.get_mut(call) else { return };
         let result = match &mut stream.kind {
-            Kind::Watch => self.watch.message(desk, call, message),
+            Kind::Watch => self.watch.message(ctx, call, message),
             Kind::Snapshot => {
                 let metadata = stream.metadata.clone();
-                desk.clients.streams.remove(call);
-                let sent = desk.check_root(&metadata).and_then(|()| send_database(desk, call));
-                return desk.reply(call, sent.map(|()| Bytes::new()));
+                ctx.clients.streams.remove(call);
+                let sent = ctx.check_root(&metadata).and_then(|()| send_database(ctx, call));
+                return ctx.reply(call, sent.map(|()| Bytes::new()));
             }
             // A second request is never read.
             Kind::Observe { asked: true } | Kind::Http { asked: true } => Ok(()),
             Kind::Http { asked } => {
                 *asked = true;
                 let metadata = stream.metadata.clone();
-                self.http_call(desk, call, &metadata, message);
+                self.http_call(ctx, call, &metadata, message);
                 Ok(())
             }
             Kind::Observe { asked } => {
                 *asked = true;
                 let metadata = stream.metadata.clone();
-                self.recipes.observe(desk, &mut self.watch, call, metadata, message)
+                self.recipes.observe(ctx, &mut self.watch, call, metadata, message)
             }
             Kind::KeepAlive { queue, .. } => match decode::<LeaseKeepAliveRequest>(message) {
                 Ok(request) => {
                     queue.push_back(request.id);
                     if queue.len() == 1 {
-                        self.renew_next(desk, call);
+                        self.renew_next(ctx, call);
                     }
                     Ok(())
                 }
@@ -90,25 +90,25 @@ impl Services {
             },
         };
         if let Err(status) = result {
-            self.close_stream(desk, call);
-            desk.reply(call, Err(status));
+            self.close_stream(ctx, call);
+            ctx.reply(call, Err(status));
         }
     }
 
-    fn renew_next(&mut self, desk: &mut Desk<'_>, call: CallId) {
-        let Some(stream) = desk.clients.streams.get_mut(call) else { return };
+    fn renew_next(&mut self, ctx: &mut ServiceContext<'_>, call: CallId) {
+        let Some(stream) = ctx.clients.streams.get_mut(call) else { return };
         let Kind::KeepAlive { queue, closing } = &stream.kind else { return };
         match queue.front().copied() {
             Some(id) => {
                 let metadata = stream.metadata.clone();
-                match desk.check_lease_keys(&metadata, &[id], AuthStore::check_lease_revoke) {
-                    Ok(()) => self.renew(desk, To::KeepAlive(call), id),
-                    Err(status) => self.keep_alive_answered(desk, call, Err(status)),
+                match ctx.check_lease_keys(&metadata, &[id], AuthStore::check_lease_revoke) {
+                    Ok(()) => self.renew(ctx, Recipient::KeepAlive(call), id),
+                    Err(status) => self.keep_alive_answered(ctx, call, Err(status)),
                 }
             }
             None if *closing => {
-                desk.clients.streams.remove(call);
-                desk.reply(call, Ok(Bytes::new()));
+                ctx.clients.streams.remove(call);
+                ctx.reply(call, Ok(Bytes::new()));
             }
             None => {}
         }
@@ -118,11 +118,11 @@ impl Services {
     /// error ends the stream.
     pub(super) fn keep_alive_answered(
         &mut self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         call: CallId,
         result: Result<Body, Status>,
     ) {
-        let Some(stream) = desk.clients.streams.get_mut(call) else { return };
+        let Some(stream) = ctx.clients.streams.get_mut(call) else { return };
         let Kind::KeepAlive { queue, .. } = &mut stream.kind else { return };
         let Some(id) = queue.pop_front() else { return };
         let bytes = match result {
@@ -131,19 +131,19 @@ impl Services {
                 LeaseKeepAliveResponse { header: None, id, ttl: 0 }.encode_to_vec()
             }
             Err(status) => {
-                desk.clients.streams.remove(call);
-                return desk.reply(call, Err(status));
+                ctx.clients.streams.remove(call);
+                return ctx.reply(call, Err(status));
             }
         };
-        let message = desk.with_header(Body { header: Header::Current, bytes });
-        desk.out.message(call, message);
-        self.renew_next(desk, call);
+        let message = ctx.with_header(Body { header: Header::Current, bytes });
+        ctx.out.message(call, message);
+        self.renew_next(ctx, call);
     }
 
     /// The client closed its side of the stream. A watch ends; pending keep-alives are answered
     /// first.
-    pub(crate) fn close_send(&mut self, desk: &mut Desk<'_>, call: CallId) {
-        let Some(stream) = desk.clients.streams.get_mut(call) else { return };
+    pub(crate) fn close_send(&mut self, ctx: &mut ServiceContext<'_>, call: CallId) {
+        let Some(stream) = ctx.clients.streams.get_mut(call) else { return };
         let result = match &mut stream.kind {
             Kind::KeepAlive { queue, closing } if !queue.is_empty() => {
                 *closing = true;
@@ -155,18 +155,18 @@ impl Services {
             }
             Kind::KeepAlive { .. } | Kind::Watch | Kind::Http { .. } => Ok(Bytes::new()),
         };
-        self.close_stream(desk, call);
-        desk.reply(call, result);
+        self.close_stream(ctx, call);
+        ctx.reply(call, result);
     }
 
-    pub(super) fn close_stream(&mut self, desk: &mut Desk<'_>, call: CallId) {
-        match desk.clients.streams.remove(call) {
+    pub(super) fn close_stream(&mut self, ctx: &mut ServiceContext<'_>, call: CallId) {
+        match ctx.clients.streams.remove(call) {
             Some(Kind::Watch) => {
                 self.watch.close(call);
-                self.http.cancel(desk, call);
+                self.http.cancel(ctx, call);
             }
             Some(Kind::Observe { .. }) => self.recipes.end(&mut self.watch, call),
-            Some(Kind::Http { .. }) => self.http.cancel(desk, call),
+            Some(Kind::Http { .. }) => self.http.cancel(ctx, call),
             Some(Kind::KeepAlive { .. } | Kind::Snapshot) | None => {}
         }
     }

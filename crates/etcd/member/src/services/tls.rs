@@ -15,7 +15,7 @@ use prost::Message as _;
 use proto::tls::{ClientFinished, HELLO, alert, closed};
 use proto::{Metadata, Status};
 
-use super::desk::Desk;
+use super::context::ServiceContext;
 use crate::chance::{Purpose, draw};
 use crate::{CallId, MemberConfig, Micros};
 
@@ -69,14 +69,14 @@ impl Tls {
 /// One of the two calls of a handshake. A listener without TLS closes the connection.
 pub(super) fn handshake(
     tls: &mut Option<Box<Tls>>,
-    desk: &mut Desk<'_>,
+    ctx: &mut ServiceContext<'_>,
     call: CallId,
     method: &str,
     request: &Bytes,
 ) {
-    let unix_s = (desk.flags.epoch_us + desk.now) / 1_000_000;
+    let unix_s = (ctx.flags.epoch_us + ctx.now) / 1_000_000;
     let now_s = i64::try_from(unix_s).unwrap_or(i64::MAX);
-    let (seed, who) = (desk.flags.seed, desk.member_id);
+    let (seed, who) = (ctx.flags.seed, ctx.member_id);
     let result = match tls {
         None => Err(closed()),
         Some(tls) if method == HELLO => {
@@ -87,14 +87,14 @@ pub(super) fn handshake(
             Err(_) => Err(closed()),
         },
     };
-    desk.reply(call, result);
+    ctx.reply(call, result);
 }
 
 /// Adds the connection's identity to a call's metadata. Returns `None`, after failing the call, if
 /// the listener does not accept the connection.
 pub(super) fn on_connection(
     tls: &Option<Box<Tls>>,
-    desk: &mut Desk<'_>,
+    ctx: &mut ServiceContext<'_>,
     call: CallId,
     metadata: Metadata,
 ) -> Option<Metadata> {
@@ -106,7 +106,7 @@ pub(super) fn on_connection(
         _ => None,
     };
     if name.is_none() {
-        desk.reply(call, Err(closed()));
+        ctx.reply(call, Err(closed()));
     }
     Some(Metadata { common_name: name?, ..metadata })
 }

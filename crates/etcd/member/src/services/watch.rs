@@ -11,7 +11,7 @@ use proto::etcdserverpb::watch_request::RequestUnion;
 use proto::etcdserverpb::{WatchCreateRequest, WatchRequest, WatchResponse};
 use proto::{Metadata, Profile, Status};
 
-use super::desk::Desk;
+use super::context::ServiceContext;
 use super::malformed;
 use crate::state::State;
 use crate::{CallId, MemberConfig, PlantedBug};
@@ -32,33 +32,33 @@ impl Watch {
         Watch { hub }
     }
 
-    pub(super) fn open(&mut self, desk: &mut Desk<'_>, call: CallId) {
+    pub(super) fn open(&mut self, ctx: &mut ServiceContext<'_>, call: CallId) {
         // etcd adds a random jitter of up to a tenth of the interval to each stream.
-        let most_us = desk.flags.watch_progress_interval_us / 10;
-        let jitter_us = desk.requests.ids.draw_bits() % (most_us + 1);
-        self.hub.open(call, jitter_us, desk.now);
+        let most_us = ctx.flags.watch_progress_interval_us / 10;
+        let jitter_us = ctx.requests.ids.draw_bits() % (most_us + 1);
+        self.hub.open(call, jitter_us, ctx.now);
     }
 
     pub(super) fn message(
         &mut self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         call: CallId,
         message: Bytes,
     ) -> Result<(), Status> {
         let request = WatchRequest::decode(message).map_err(|e| malformed(&e))?;
         match request.request_union {
             Some(RequestUnion::CreateRequest(mut create)) => {
-                if desk.flags.has_planted(PlantedBug::WatchWithoutPast) {
+                if ctx.flags.has_planted(PlantedBug::WatchWithoutPast) {
                     create.start_revision = 0;
                 }
-                let metadata = desk.clients.metadata(call).cloned().unwrap_or_default();
-                let denied = denied(desk, &metadata, &create);
-                self.hub.create(desk.state.store(), call, &create, denied);
+                let metadata = ctx.clients.metadata(call).cloned().unwrap_or_default();
+                let denied = denied(ctx, &metadata, &create);
+                self.hub.create(ctx.state.store(), call, &create, denied);
             }
             Some(RequestUnion::CancelRequest(cancel)) => {
-                self.hub.cancel(desk.state.store(), call, cancel.watch_id);
+                self.hub.cancel(ctx.state.store(), call, cancel.watch_id);
             }
-            Some(RequestUnion::ProgressRequest(_)) => self.hub.progress(desk.state.store(), call),
+            Some(RequestUnion::ProgressRequest(_)) => self.hub.progress(ctx.state.store(), call),
             // etcd ignores unknown request types.
             None => {}
         }
@@ -68,15 +68,15 @@ impl Watch {
     /// Replaces a recipe's single watch.
     pub(super) fn replace(
         &mut self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         call: CallId,
         metadata: &Metadata,
         create: &WatchCreateRequest,
     ) {
-        let denied = denied(desk, metadata, create);
+        let denied = denied(ctx, metadata, create);
         self.hub.close(call);
-        self.hub.open(call, 0, desk.now);
-        self.hub.create(desk.state.store(), call, create, denied);
+        self.hub.open(call, 0, ctx.now);
+        self.hub.create(ctx.state.store(), call, create, denied);
     }
 
     pub(super) fn close(&mut self, call: CallId) {
@@ -91,8 +91,8 @@ impl Watch {
     }
 
     /// Watchers that are behind catch up, with every tick.
-    pub(super) fn sync(&mut self, desk: &Desk<'_>) {
-        self.hub.sync(desk.state.store(), desk.now);
+    pub(super) fn sync(&mut self, ctx: &ServiceContext<'_>) {
+        self.hub.sync(ctx.state.store(), ctx.now);
     }
 
     pub(super) fn take(&mut self) -> Vec<(CallId, WatchResponse)> {
@@ -101,15 +101,19 @@ impl Watch {
 }
 
 /// The full error text if this client may not watch the range.
-fn denied(desk: &mut Desk<'_>, metadata: &Metadata, create: &WatchCreateRequest) -> Option<String> {
-    if !desk.state.auth().is_enabled() {
+fn denied(
+    ctx: &mut ServiceContext<'_>,
+    metadata: &Metadata,
+    create: &WatchCreateRequest,
+) -> Option<String> {
+    if !ctx.state.auth().is_enabled() {
         return None;
     }
     // An empty key means the smallest possible key.
     let key: &[u8] = if create.key.is_empty() { &[0] } else { &create.key };
-    let result = desk.auth_info(metadata).and_then(|info| {
+    let result = ctx.auth_info(metadata).and_then(|info| {
         let info = info.unwrap_or_default();
-        desk.state.auth().is_range_permitted(&info, key, &create.range_end)
+        ctx.state.auth().is_range_permitted(&info, key, &create.range_end)
     });
     result.err().map(|error| Status::from(error).to_string())
 }

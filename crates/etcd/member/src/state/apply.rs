@@ -38,7 +38,7 @@ impl State {
         unix_ns: i64,
     ) -> Option<Outcome> {
         if self.applied <= self.backend_index {
-            self.apply_agreed(request, unix_ns);
+            self.apply_cluster_requests(request, unix_ns);
             return None;
         }
         if let Err(status) = self.check(request) {
@@ -129,13 +129,13 @@ impl State {
             return body;
         }
         // A login changes no replicated state: tokens are local to each member.
-        self.apply_agreed(request, unix_ns);
+        self.apply_cluster_requests(request, unix_ns);
         Ok(Body::default())
     }
 
     /// Updates the replicated state outside the backend. This part is replayed even for entries
     /// that the backend already contains.
-    fn apply_agreed(&mut self, request: &InternalRaftRequest, unix_ns: i64) {
+    fn apply_cluster_requests(&mut self, request: &InternalRaftRequest, unix_ns: i64) {
         if let Some(set) = &request.cluster_version_set {
             self.set_cluster_version(&set.ver, unix_ns);
         }

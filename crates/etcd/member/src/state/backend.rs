@@ -14,9 +14,10 @@ use mvcc::{Revision, Store};
 
 use super::alarms::Alarms;
 use super::commit::{DbFile, Written};
-use super::place::{CONSISTENT_INDEX, STORAGE_VERSION};
+use super::position::{CONSISTENT_INDEX, STORAGE_VERSION};
 use super::{
-    FINISHED_COMPACT_REV, Membership, Pairs, Place, SCHEDULED_COMPACT_REV, State, patches, rules,
+    FINISHED_COMPACT_REV, LogPosition, Membership, Pairs, SCHEDULED_COMPACT_REV, State, patches,
+    rules,
 };
 use crate::order;
 use crate::{MemberConfig, PlantedBug, limits};
@@ -85,14 +86,14 @@ impl State {
     ///
     /// # Errors
     /// A key or value is larger than a page can address, which no request can cause.
-    pub(super) fn file(&self, place: &Place) -> Result<Bytes, String> {
+    pub(super) fn file(&self, place: &LogPosition) -> Result<Bytes, String> {
         self.file_since(place, None).map(|file| file.bytes)
     }
 
     /// The same without the pages that were written before and have not changed.
     pub(super) fn file_since(
         &self,
-        place: &Place,
+        place: &LogPosition,
         written: Option<&Written>,
     ) -> Result<DbFile, String> {
         let mut buckets = self.small_buckets();

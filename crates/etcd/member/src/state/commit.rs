@@ -17,7 +17,7 @@ use mvcc::Revision;
 use proto::Profile;
 use proto::raftpb::ConfState;
 
-use super::{Pairs, Place, State};
+use super::{LogPosition, Pairs, State};
 use crate::data_dir::DB;
 use crate::io::DiskOp;
 use crate::{MemberConfig, limits};
@@ -63,10 +63,10 @@ impl Commits {
 /// `in_log` gives the term and the configuration at an entry of the log.
 impl State {
     /// The log position of the applied state.
-    fn place(&self, in_log: impl FnOnce(u64) -> (u64, ConfState)) -> Place {
+    fn place(&self, in_log: impl FnOnce(u64) -> (u64, ConfState)) -> LogPosition {
         // After a restart the backend may be ahead of the log.
         let index = self.applied.max(self.backend_index);
-        Place {
+        LogPosition {
             index,
             since_3_5: (self.profile >= Profile::V3_5).then(|| in_log(index)),
             storage_version: self.storage_version.clone(),

@@ -8,8 +8,8 @@ use bytes::Bytes;
 use mvcc::Revision;
 
 use super::backend::{failed_to_write, open, pairs, pairs_of, to_pairs, value};
-use super::place::{CONF_STATE, CONSISTENT_INDEX, STORAGE_VERSION, TERM};
-use super::{Membership, Pairs, Place, SCHEDULED_COMPACT_REV};
+use super::position::{CONF_STATE, CONSISTENT_INDEX, STORAGE_VERSION, TERM};
+use super::{LogPosition, Membership, Pairs, SCHEDULED_COMPACT_REV};
 
 use crate::order;
 
@@ -122,7 +122,7 @@ fn all_buckets(db: &Db) -> Result<BTreeMap<Bytes, Pairs>, String> {
 pub(crate) fn for_members(
     file: &Bytes,
     membership: &Membership,
-    place: &Place,
+    place: &LogPosition,
     bump_revision: u64,
 ) -> Result<(Bytes, Option<(i64, i64)>), String> {
     let db = open_as_tool(file)?;

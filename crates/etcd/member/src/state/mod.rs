@@ -6,8 +6,8 @@
 //! time, and see no peer, client or local configuration. An error here is the same on every member,
 //! so it is a response and never fatal.
 //!
-//! Local changes go through [`Own`]: lease expiry, v2 watchers and the size of the backend file.
-//! None of that is in the image.
+//! Local changes go through [`LocalState`]: lease expiry, v2 watchers and the size of the backend
+//! file. None of that is in the image.
 //!
 //! The image is the state as bytes: the backend's buckets with etcd's names, keys and values. Raft
 //! snapshots, restarts and the comparison of members all use it. Checkers compare its digest at
@@ -24,11 +24,11 @@ mod attributes;
 mod backend;
 mod commit;
 pub(crate) mod files;
+mod local;
 mod look;
 mod look_tree;
 mod membership;
-mod own;
-mod place;
+mod position;
 mod request;
 
 use bytes::Bytes;
@@ -38,7 +38,7 @@ use xxhash_rust::xxh3::Xxh3;
 
 use crate::data_dir::{DB, DataDir};
 use crate::io::DiskOp;
-use crate::version::UNTOLD_STORAGE_VERSION;
+use crate::version::DEFAULT_STORAGE_VERSION;
 use crate::{MemberConfig, PlantedBug, limits};
 
 use alarms::Alarms;
@@ -47,9 +47,9 @@ use commit::Commits;
 pub(crate) use apply::Outcome;
 pub(crate) use apply_v2::Applied;
 pub(crate) use attributes::{VERSION, attributes_id, json_strings, publish, set_cluster_version};
+pub(crate) use local::LocalState;
 pub use membership::Membership;
-pub(crate) use own::Own;
-pub(crate) use place::Place;
+pub(crate) use position::LogPosition;
 pub(crate) use request::{decode, label, request_id};
 
 /// Keys and values of one bucket, in order of keys.
@@ -191,7 +191,7 @@ impl State {
         if dir.has_log() || db.is_some() {
             return Ok((state, renamed));
         }
-        let bytes = state.file(&Place::default())?;
+        let bytes = state.file(&LogPosition::default())?;
         Ok((state, Some(DiskOp::Replace { path: DB.into(), bytes })))
     }
 
@@ -231,7 +231,7 @@ impl State {
     }
 
     /// Advances to the entry at `index`, which is about to be applied.
-    pub(crate) fn go_on_to(&mut self, index: u64) {
+    pub(crate) fn advance_to(&mut self, index: u64) {
         assert!(index == self.applied + 1, "entries are applied in order");
         self.applied = index;
     }
@@ -257,7 +257,7 @@ impl State {
 
     /// The backend's storage version, as 3.6 detects it.
     pub(crate) fn storage_version(&self) -> &str {
-        self.written_storage_version().unwrap_or(UNTOLD_STORAGE_VERSION)
+        self.written_storage_version().unwrap_or(DEFAULT_STORAGE_VERSION)
     }
 
     /// The storage version recorded in the database, if any.

@@ -28,7 +28,7 @@ const SYNC_US: Micros = 2_000;
 pub(crate) const S: Micros = 1_000_000;
 
 /// One member: its process, disk and configuration.
-pub(crate) struct Seat {
+pub(crate) struct TestMember {
     pub(crate) id: u64,
     pub(crate) config: MemberConfig,
     pub(crate) disk: Disk,
@@ -48,7 +48,7 @@ struct Due {
 
 /// The members, the network between them, and the clients.
 pub(crate) struct Lab {
-    pub(crate) seats: Vec<Seat>,
+    pub(crate) seats: Vec<TestMember>,
     pub(crate) now: Micros,
     queue: BTreeMap<(Micros, u64), Due>,
     next_event: u64,
@@ -106,7 +106,7 @@ impl Lab {
             set(&mut config);
             let token = &config.initial_cluster_token;
             let own = &config.initial_cluster[at].peer_urls;
-            Seat::new(member::id::member_id(own, token, None), config)
+            TestMember::new(member::id::member_id(own, token, None), config)
         });
         Lab {
             seats: seats.collect(),
@@ -485,7 +485,7 @@ impl Lab {
             join: Some(Join { id, cluster_id, members: members.collect() }),
             ..self.seats[0].config.clone()
         };
-        self.seats.push(Seat::new(id, config));
+        self.seats.push(TestMember::new(id, config));
     }
 
     /// Tries to add a learner, and starts it if that succeeds within a second.
@@ -509,9 +509,9 @@ impl Lab {
     }
 }
 
-impl Seat {
-    fn new(id: u64, config: MemberConfig) -> Seat {
-        Seat {
+impl TestMember {
+    fn new(id: u64, config: MemberConfig) -> TestMember {
+        TestMember {
             id,
             config,
             disk: Disk::default(),

@@ -36,7 +36,7 @@ impl Expiries {
         self.by_id.get(&id).map(|expiry| expiry.at)
     }
 
-    pub(super) fn is_over(&self, id: i64, now: Micros) -> bool {
+    pub(super) fn is_expired(&self, id: i64, now: Micros) -> bool {
         self.get(id).is_some_and(|at| at <= now)
     }
 

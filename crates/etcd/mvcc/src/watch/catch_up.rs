@@ -1,6 +1,6 @@
 //! Catch-up of unsynced watchers, which read the store's history in rounds.
 
-use super::{Micros, State, WatchHub, WatcherGroup, WatcherRef, at};
+use super::{Micros, State, WatchHub, WatcherGroup, WatcherId, at};
 use crate::store::Stored;
 use crate::{Change, KeyRange, Revision, Store};
 use proto::etcdserverpb::WatchResponse;
@@ -55,12 +55,12 @@ impl WatchHub {
     /// Sends one batch to the longest-waiting watchers and requeues those that are still behind.
     fn round(&mut self, store: &Store) {
         let count = self.unsynced.len().min(self.options.round_watchers.max(1));
-        let mut chosen: Vec<WatcherRef> = self.unsynced.drain(..count).collect();
+        let mut chosen: Vec<WatcherId> = self.unsynced.drain(..count).collect();
         chosen.retain(|who| !self.is_compacted(store, *who));
         let batches = self.batches(store, &chosen);
         for (who, batch) in chosen.into_iter().zip(batches) {
             let changes = batch.changes.iter().enumerate();
-            self.send(who, store.rev(), changes, |n| store.pair_before(&batch.changes[n]));
+            self.send(who, store.rev(), changes, |n| store.previous_kv(&batch.changes[n]));
             let Some(watcher) = self.watchers.get_mut(&who) else { continue };
             if let Some(more) = batch.more {
                 watcher.min_rev = more;
@@ -75,7 +75,7 @@ impl WatchHub {
 
     /// Cancels a watcher that needs a compacted revision. As in etcd, this is the only response
     /// without a revision in its header.
-    fn is_compacted(&mut self, store: &Store, who: WatcherRef) -> bool {
+    fn is_compacted(&mut self, store: &Store, who: WatcherId) -> bool {
         let Some(watcher) = self.watchers.get_mut(&who) else { return true };
         if watcher.min_rev >= store.compact_rev() {
             return false;
@@ -89,12 +89,12 @@ impl WatchHub {
 
     /// One batch per chosen watcher. Single keys use the index; all ranges share one scan of the
     /// history, which stops when every batch is full.
-    fn batches(&self, store: &Store, chosen: &[WatcherRef]) -> Vec<Batch> {
+    fn batches(&self, store: &Store, chosen: &[WatcherId]) -> Vec<Batch> {
         let max_revs = self.options.batch_revs.max(1);
         let mut batches: Vec<Batch> = chosen.iter().map(|_| Batch::default()).collect();
         let mut starts = vec![i64::MAX; chosen.len()];
         let mut ranges: WatcherGroup<usize> = WatcherGroup::default();
-        let mut hungry = 0;
+        let mut unfilled_batches = 0;
         for (n, who) in chosen.iter().enumerate() {
             let Some(watcher) = self.watchers.get(who) else { continue };
             // Releases that accept a negative start revision send no history for it.
@@ -108,17 +108,19 @@ impl WatchHub {
             }
             starts[n] = watcher.min_rev;
             ranges.insert(&watcher.key, &watcher.range_end, n);
-            hungry += 1;
+            unfilled_batches += 1;
         }
-        let Some(first) = starts.iter().min().filter(|_| hungry > 0) else { return batches };
+        let Some(first) = starts.iter().min().filter(|_| unfilled_batches > 0) else {
+            return batches;
+        };
         for (rev, stored) in store.revs.range(Revision::new(*first, 0)..) {
             ranges.find(&stored.kv.key, |n| {
                 let waiting = rev.main >= starts[n] && batches[n].more.is_none();
                 if waiting && !batches[n].add(*rev, stored, max_revs) {
-                    hungry -= 1;
+                    unfilled_batches -= 1;
                 }
             });
-            if hungry == 0 {
+            if unfilled_batches == 0 {
                 break;
             }
         }

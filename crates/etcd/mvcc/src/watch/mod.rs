@@ -72,7 +72,7 @@ impl Default for WatchOptions {
 }
 
 /// Identifies a watcher. Responses to one write are sent in this order.
-type WatcherRef = (StreamId, i64);
+type WatcherId = (StreamId, i64);
 
 /// One client's stream.
 #[derive(Debug)]
@@ -132,10 +132,10 @@ impl Watcher {
 pub struct WatchHub {
     options: WatchOptions,
     streams: BTreeMap<StreamId, Stream>,
-    watchers: BTreeMap<WatcherRef, Watcher>,
-    synced: WatcherGroup<WatcherRef>,
+    watchers: BTreeMap<WatcherId, Watcher>,
+    synced: WatcherGroup<WatcherId>,
     /// The catch-up queue, longest-waiting first.
-    unsynced: VecDeque<WatcherRef>,
+    unsynced: VecDeque<WatcherId>,
     /// The revision up to which synced watchers have been notified.
     rev: i64,
     out: Vec<(StreamId, WatchResponse)>,
@@ -261,7 +261,7 @@ impl WatchHub {
         Some(*next - 1)
     }
 
-    fn insert(&mut self, who: WatcherRef, watcher: Watcher) {
+    fn insert(&mut self, who: WatcherId, watcher: Watcher) {
         if watcher.state == State::Synced {
             self.synced.insert(&watcher.key, &watcher.range_end, who);
         } else {
@@ -271,7 +271,7 @@ impl WatchHub {
     }
 
     /// Whether there was such a watcher.
-    fn remove(&mut self, who: WatcherRef) -> bool {
+    fn remove(&mut self, who: WatcherId) -> bool {
         let Some(watcher) = self.watchers.remove(&who) else { return false };
         match watcher.state {
             State::Synced => self.synced.remove(&watcher.key, &watcher.range_end, who),

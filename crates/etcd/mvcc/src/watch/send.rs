@@ -3,7 +3,7 @@
 use proto::etcdserverpb::WatchResponse;
 use proto::mvccpb::{Event, KeyValue};
 
-use super::{Micros, NO_WATCH, State, StreamId, WatchHub, WatcherRef, at, fragment};
+use super::{Micros, NO_WATCH, State, StreamId, WatchHub, WatcherId, at, fragment};
 use crate::{Change, Store};
 
 impl WatchHub {
@@ -13,7 +13,7 @@ impl WatchHub {
         let Some(rev) = changes.first().map(|change| change.kv.mod_revision) else { return };
         self.align(rev - 1);
         self.rev = rev;
-        let mut hits: Vec<(WatcherRef, usize)> = vec![];
+        let mut hits: Vec<(WatcherId, usize)> = vec![];
         for (n, change) in changes.iter().enumerate() {
             self.synced.find(&change.kv.key, |who| hits.push((who, n)));
         }
@@ -22,7 +22,7 @@ impl WatchHub {
         let mut known: Vec<Option<Option<KeyValue>>> = vec![];
         let mut prev = |n: usize| {
             known.resize(changes.len(), None);
-            known[n].get_or_insert_with(|| store.pair_before(&changes[n])).clone()
+            known[n].get_or_insert_with(|| store.previous_kv(&changes[n])).clone()
         };
         for of_one in hits.chunk_by(|a, b| a.0 == b.0) {
             let who = of_one[0].0;
@@ -80,7 +80,7 @@ impl WatchHub {
     /// finds the pair before a change.
     pub(super) fn send<'a>(
         &mut self,
-        who: WatcherRef,
+        who: WatcherId,
         rev: i64,
         changes: impl Iterator<Item = (usize, &'a Change)>,
         mut prev: impl FnMut(usize) -> Option<KeyValue>,
@@ -107,7 +107,7 @@ impl WatchHub {
     }
 
     /// Whether a watcher is synced and its start revision is at most `rev`.
-    fn has_reached(&self, rev: i64, who: WatcherRef) -> bool {
+    fn has_reached(&self, rev: i64, who: WatcherId) -> bool {
         self.watchers
             .get(&who)
             .is_some_and(|watcher| watcher.state == State::Synced && watcher.start_rev <= rev)
@@ -117,7 +117,7 @@ impl WatchHub {
 impl Store {
     /// The key's previous pair (`prev_kv`). `None` if the change created the key or the previous
     /// revision is compacted.
-    pub(super) fn pair_before(&self, change: &Change) -> Option<KeyValue> {
+    pub(super) fn previous_kv(&self, change: &Change) -> Option<KeyValue> {
         let kv = &change.kv;
         let before = kv.mod_revision - 1;
         let created = !change.deleted && kv.create_revision == kv.mod_revision;

@@ -17,7 +17,7 @@ use proto::{Status, error};
 type Pairs = BTreeMap<Bytes, KeyValue>;
 
 /// Watch events as (key, deleted, revision).
-pub(crate) type Told = Vec<(Bytes, bool, i64)>;
+pub(crate) type Events = Vec<(Bytes, bool, i64)>;
 
 /// The full set of pairs at each revision.
 pub(crate) struct Model {
@@ -32,7 +32,7 @@ pub(crate) struct Model {
 struct Draft {
     pairs: Pairs,
     rev: i64,
-    told: Told,
+    told: Events,
 }
 
 fn inside(key: &[u8], first: &[u8], end: &[u8]) -> bool {
@@ -133,13 +133,13 @@ impl Model {
         Draft { pairs: self.pairs().clone(), rev: self.rev, told: vec![] }
     }
 
-    fn commit(&mut self, draft: Draft) -> Told {
+    fn commit(&mut self, draft: Draft) -> Events {
         self.rev = draft.now();
         self.states.insert(self.rev, draft.pairs);
         draft.told
     }
 
-    pub(crate) fn put(&mut self, put: &PutRequest) -> Result<(PutResponse, Told), Status> {
+    pub(crate) fn put(&mut self, put: &PutRequest) -> Result<(PutResponse, Events), Status> {
         if put.lease != 0 && !self.leases.contains(&put.lease) {
             return Err(error::lease_not_found());
         }
@@ -148,7 +148,7 @@ impl Model {
         Ok((response, self.commit(draft)))
     }
 
-    pub(crate) fn delete(&mut self, delete: &DeleteRangeRequest) -> (DeleteRangeResponse, Told) {
+    pub(crate) fn delete(&mut self, delete: &DeleteRangeRequest) -> (DeleteRangeResponse, Events) {
         let mut draft = self.draft();
         let response = draft.delete_range(delete);
         (response, self.commit(draft))
@@ -182,7 +182,7 @@ impl Model {
         Ok(())
     }
 
-    pub(crate) fn revoke(&mut self, id: i64) -> Result<Told, Status> {
+    pub(crate) fn revoke(&mut self, id: i64) -> Result<Events, Status> {
         if !self.leases.remove(&id) {
             return Err(error::lease_not_found());
         }
@@ -193,7 +193,7 @@ impl Model {
         Ok(self.commit(draft))
     }
 
-    pub(crate) fn txn(&mut self, request: &TxnRequest) -> Result<(TxnResponse, Told), Status> {
+    pub(crate) fn txn(&mut self, request: &TxnRequest) -> Result<(TxnResponse, Events), Status> {
         let path = self.path(request);
         if self.rules.checks_puts_first {
             self.check(&path, true, false)?;

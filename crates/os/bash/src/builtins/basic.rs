@@ -51,9 +51,9 @@ pub(super) async fn cd(shell: &mut Shell, call: Call, io: &Io) -> Run {
 /// The directory that `cd` changes to, and whether it was found through `CDPATH`.
 fn searched(shell: &Shell, old: &ByteString, target: &str) -> (ByteString, bool) {
     let is_plain = !target.starts_with(['/', '.']);
-    for folder in shell.var("CDPATH").filter(|_| is_plain).unwrap_or_default().split(':') {
-        let path = path::normal(&path::normal(old, uncarry(folder)), uncarry(target));
-        if !folder.is_empty() && shell.kernel.files().is_dir(&path) {
+    for directory in shell.var("CDPATH").filter(|_| is_plain).unwrap_or_default().split(':') {
+        let path = path::normal(&path::normal(old, uncarry(directory)), uncarry(target));
+        if !directory.is_empty() && shell.kernel.files().is_dir(&path) {
             return (path, true);
         }
     }
@@ -155,7 +155,7 @@ pub(super) async fn calculate(shell: &mut Shell, call: Call, io: &Io) -> Run {
         match arith::evaluate(word, shell) {
             Ok(value) => last = value,
             Err(error) => {
-                shell.complain(io, arith::told_by("let", error)).await;
+                shell.complain(io, arith::with_command_prefix("let", error)).await;
                 return Ok(1);
             }
         }

@@ -12,7 +12,7 @@ use crate::shell::{Run, Shell};
 use crate::variables::Item;
 
 /// The parsed options of `read`.
-struct Wish {
+struct Settings {
     raw: bool,
     /// The line delimiter.
     end: u8,
@@ -23,7 +23,7 @@ struct Wish {
 }
 
 /// Parses the options. The error is bash's message without the `read:` prefix.
-fn wish(call: &Call) -> Result<Wish, String> {
+fn settings(call: &Call) -> Result<Settings, String> {
     let count = call.value('N').or(call.value('n'));
     let count = match count {
         Some(text) => Some(text.parse().map_err(|_| format!("{text}: invalid number"))?),
@@ -37,10 +37,10 @@ fn wish(call: &Call) -> Result<Wish, String> {
         None => None,
     };
     let end = call.value('d').map_or(b'\n', |text| text.bytes().next().unwrap_or(0));
-    Ok(Wish { raw: call.has('r'), end, count, exact: call.has('N'), limit_us })
+    Ok(Settings { raw: call.has('r'), end, count, exact: call.has('N'), limit_us })
 }
 
-impl Wish {
+impl Settings {
     /// Reads up to the end of the line, the count or the end of file; true if the line was ended.
     async fn line(&self, stdin: &Fd, line: &RefCell<Vec<u8>>) -> bool {
         loop {
@@ -67,8 +67,8 @@ impl Wish {
 const TIMED_OUT: i32 = 142;
 
 pub(super) async fn read(shell: &mut Shell, call: Call, io: &Io) -> Run {
-    let wish = match wish(&call) {
-        Ok(wish) => wish,
+    let settings = match settings(&call) {
+        Ok(settings) => settings,
         Err(error) => {
             shell.complain(io, format!("read: {error}")).await;
             return Ok(1);
@@ -96,8 +96,8 @@ pub(super) async fn read(shell: &mut Shell, call: Call, io: &Io) -> Run {
     }
     let line = RefCell::new(Vec::new());
     let status = {
-        let mut reading = pin!(wish.line(&stdin, &line));
-        let mut limit = wish.limit_us.map(|us| Box::pin(shell.kernel.sleep_us(us)));
+        let mut reading = pin!(settings.line(&stdin, &line));
+        let mut limit = settings.limit_us.map(|us| Box::pin(shell.kernel.sleep_us(us)));
         std::future::poll_fn(|cx| {
             if let Poll::Ready(ended) = reading.as_mut().poll(cx) {
                 return Poll::Ready(i32::from(!ended));
@@ -110,13 +110,13 @@ pub(super) async fn read(shell: &mut Shell, call: Call, io: &Io) -> Run {
         .await
     };
     let line: Vec<u8> = line.into_inner().into_iter().filter(|byte| *byte != 0).collect();
-    let line = unquoted(&carry(&line), wish.raw);
-    let ifs = if wish.exact { String::new() } else { shell.ifs().to_string() };
+    let line = unquoted(&carry(&line), settings.raw);
+    let ifs = if settings.exact { String::new() } else { shell.ifs().to_string() };
     if let Some(name) = call.value('a') {
         let words = fields(&line, &ifs, usize::MAX);
         let item = |value| Item { index: None, append: false, value };
         let assigned = shell.assign_list(&name, words.into_iter().map(item).collect(), false);
-        return told(shell, assigned, status, io).await;
+        return report_assignment(shell, assigned, status, io).await;
     }
     if names.is_empty() {
         let text = line.iter().map(|(c, _)| *c).collect::<String>();
@@ -132,13 +132,18 @@ pub(super) async fn read(shell: &mut Shell, call: Call, io: &Io) -> Run {
         };
         let assigned = shell.assign(name, index, value, false);
         if assigned.is_err() {
-            return told(shell, assigned, 1, io).await;
+            return report_assignment(shell, assigned, 1, io).await;
         }
     }
     Ok(status)
 }
 
-async fn told(shell: &Shell, assigned: Result<(), String>, status: i32, io: &Io) -> Run {
+async fn report_assignment(
+    shell: &Shell,
+    assigned: Result<(), String>,
+    status: i32,
+    io: &Io,
+) -> Run {
     match assigned {
         Ok(()) => Ok(status),
         Err(error) => {

@@ -218,7 +218,7 @@ impl Run<'_> {
         let wanted = self.wanted().await?;
         if self.given.is_on("initca") {
             let made = self.make(&wanted, None).await?;
-            let certificate = self.certify_itself(&wanted, &made).await?;
+            let certificate = self.self_sign(&wanted, &made).await?;
             return self.print(Some(&certificate), Some(&made.request), Some(&made.key)).await;
         }
         if wanted.authority.is_some() {
@@ -248,7 +248,7 @@ impl Run<'_> {
             }
         };
         let made = self.make(wanted, key).await?;
-        let certificate = self.certify_itself(wanted, &made).await?;
+        let certificate = self.self_sign(wanted, &made).await?;
         self.print(Some(&certificate), Some(&made.request), Some(&made.key)).await
     }
 
@@ -290,7 +290,7 @@ impl Run<'_> {
     }
 
     /// Creates the CA's self-signed certificate.
-    async fn certify_itself(&self, wanted: &Wanted, made: &Made) -> Outcome<Vec<u8>> {
+    async fn self_sign(&self, wanted: &Wanted, made: &Made) -> Outcome<Vec<u8>> {
         let subject = wanted.subject.to_der(Strings::Go);
         let profile = Profile::of_authority(wanted.authority.as_ref());
         let public = made.key.public_key();

@@ -13,7 +13,7 @@ pub(super) struct Table {
     /// Any other word may be the name of a digest, or of a cipher.
     digests: bool,
     ciphers: bool,
-    /// The real command also has the chain verification options ([`JUDGEMENT`]).
+    /// The real command also has the chain verification options ([`VERIFY_OPTIONS`]).
     judges: bool,
 }
 
@@ -24,7 +24,7 @@ impl Table {
 
     /// Whether the option exists in the real command but is not supported.
     fn is_absent(&self, name: &str) -> bool {
-        has(self.absent, name) || has(ABSENT, name) || self.judges && has(JUDGEMENT, name)
+        has(self.absent, name) || has(ABSENT, name) || self.judges && has(VERIFY_OPTIONS, name)
     }
 
     pub(super) fn effect(&self, name: &str) -> Option<Effect> {
@@ -40,7 +40,7 @@ fn has(list: &str, name: &str) -> bool {
 /// Unsupported options common to all commands.
 const ABSENT: &str = "help engine provider provider-path propquery rand writerand";
 /// The chain verification options.
-const JUDGEMENT: &str = "policy purpose verify_name verify_depth auth_level attime verify_hostname verify_email \
+const VERIFY_OPTIONS: &str = "policy purpose verify_name verify_depth auth_level attime verify_hostname verify_email \
     verify_ip ignore_critical issuer_checks crl_check crl_check_all policy_check explicit_policy inhibit_any \
     inhibit_map x509_strict extended_crl use_deltas policy_print check_ss_sig trusted_first suiteB_128_only \
     suiteB_128 suiteB_192 partial_chain no_alt_chains no_check_time allow_proxy_certs crl_download CApath CAstore \
@@ -58,7 +58,7 @@ const fn with_ciphers(table: Table) -> Table {
     Table { ciphers: true, ..table }
 }
 
-const fn that_judges(table: Table) -> Table {
+const fn with_verify_options(table: Table) -> Table {
     Table { judges: true, ..table }
 }
 
@@ -110,12 +110,12 @@ pub(super) fn table(command: &str) -> Option<Table> {
              clrtrust clrreject checkemail passin keyform CAform CAkeyform sigopt vfyopt badsig rand \
              writerand engine provider issuer_hash",
         )),
-        "verify" => that_judges(table_of(
+        "verify" => with_verify_options(table_of(
             "show_chain verbose x509_strict",
             "CAfile untrusted trusted purpose verify_hostname verify_ip attime nameopt",
             "CRLfile vfyopt",
         )),
-        "s_client" => that_judges(table_of(
+        "s_client" => with_verify_options(table_of(
             "showcerts quiet ign_eof",
             "connect CAfile cert key servername verify_hostname",
             "host port alpn starttls tls1 tls1_1 tls1_2 tls1_3 brief debug msg prexit reconnect \

@@ -345,7 +345,7 @@ impl Run<'_> {
     }
 
     /// Verifies a CSR's signature and prints its subject.
-    pub(super) async fn greet_request(&self, request: &Request) -> Outcome<()> {
+    pub(super) async fn verify_request(&self, request: &Request) -> Outcome<()> {
         if request.check_signature().is_err() {
             let text = "Certificate request self-signature did not match the contents\n";
             return Err(Stop::Said(text.into()));

@@ -63,7 +63,7 @@ impl Run<'_> {
             let text = "unable to verify the first certificate";
             faults.push(Fault { number: 21, text, depth: 0 });
         }
-        self.tell_verdicts(&chain, &faults).await?;
+        self.print_verify_results(&chain, &faults).await?;
         let verdict = faults.last().map_or((0, "ok"), |fault| (fault.number, fault.text));
         process.out(self.report(&server.chain, verdict)).await?;
         if let Err(ConnectError::Alert(alert)) = server.finish(process, &config).await {
@@ -88,7 +88,7 @@ impl Run<'_> {
         pair.map(Some).map_err(|error| Stop::Said(format!("error setting certificate: {error}\n")))
     }
 
-    async fn tell_verdicts(&self, chain: &[&Certificate], faults: &[Fault]) -> Outcome<()> {
+    async fn print_verify_results(&self, chain: &[&Certificate], faults: &[Fault]) -> Outcome<()> {
         let name = |depth: usize| usual_name(&chain[depth].subject_name());
         let mut text = String::new();
         if self.given.value("servername").is_none() {

@@ -103,7 +103,7 @@ impl Run<'_> {
             let text =
                 "We need a private key to sign with, use -key or -CAkey or -CA with private key\n";
             // The request is read before that is noticed.
-            self.greet_request(&self.load_request().await?).await?;
+            self.verify_request(&self.load_request().await?).await?;
             return Err(Stop::Said(text.into()));
         }
         let config = match given.value("extfile") {
@@ -116,7 +116,7 @@ impl Run<'_> {
         {
             return Err(Stop::Said(format!("Error checking extension section {section}\n")));
         }
-        self.greet_request(&request).await?;
+        self.verify_request(&request).await?;
         let (issuer, key) = match given.value("CA") {
             Some(name) => {
                 let authority = self.load_certificates(name, "CA certificate").await?.remove(0);
@@ -185,13 +185,13 @@ impl Run<'_> {
             (None, None) => random_serial(self.process),
         };
         if let Some(name) = &self.given.unknown_digest {
-            const ROOM: &str = "digital envelope routines";
+            const ERROR_LIBRARY: &str = "digital envelope routines";
             let fetch = format!(
-                "0308010C:{ROOM}:inner_evp_generic_fetch:unsupported:../crypto/evp/evp_fetch.c:386:Global default \
+                "0308010C:{ERROR_LIBRARY}:inner_evp_generic_fetch:unsupported:../crypto/evp/evp_fetch.c:386:Global default \
                  library context, Algorithm ({name} : 0), Properties (<null>)"
             );
             let begin = format!(
-                "03000086:{ROOM}:do_sigver_init:initialization error:../crypto/evp/m_sigver.c:251:"
+                "03000086:{ERROR_LIBRARY}:do_sigver_init:initialization error:../crypto/evp/m_sigver.c:251:"
             );
             return Err(Stop::Said(self.queued(&fetch) + &self.queued(&begin)));
         }

@@ -6,7 +6,7 @@ use super::case::Case;
 pub(super) const RULES: &[Rule] = &[table, old_key, permission, restore];
 
 /// Error texts and their tips.
-const SAID: &[(&str, &str)] = &[
+const ERROR_TIPS: &[(&str, &str)] = &[
     (
         "requested lease not found",
         "No lease has this ID any more: it has run out, was revoked, or the ID is misspelt. etcdctl lease list shows those that live.",
@@ -124,7 +124,7 @@ fn table(case: &Case<'_>) -> Option<String> {
     let failed = case.code != 0 || case.commands.len() > 1 || warned;
     let is_tool = failed && case.calls().next().is_some();
     let said = |text: &str| case.output.lines().any(|line| line.contains(text));
-    let (_, hint) = SAID.iter().find(|(text, _)| is_tool && said(text))?;
+    let (_, hint) = ERROR_TIPS.iter().find(|(text, _)| is_tool && said(text))?;
     Some((*hint).to_string())
 }
 

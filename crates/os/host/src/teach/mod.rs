@@ -33,7 +33,7 @@ const HEARD_BYTES_MAX: usize = 16 << 10;
 
 /// Generates a console's tips, and holds the shell's names as of the last command.
 #[derive(Default)]
-pub(crate) struct Teacher {
+pub(crate) struct Tips {
     /// Tips are only generated on a terminal.
     is_on: Cell<bool>,
     names: RefCell<Names>,
@@ -41,12 +41,12 @@ pub(crate) struct Teacher {
     command: RefCell<String>,
     heard: RefCell<Vec<u8>>,
     /// The tip to show when the entry ends.
-    thought: RefCell<Option<String>>,
+    pending_tip: RefCell<Option<String>>,
     /// The last entry that got the waiting-for-input tip.
     waited: Cell<u64>,
 }
 
-impl Teacher {
+impl Tips {
     pub(crate) fn begin(&self, shell: &Shell, is_on: bool) {
         self.is_on.set(is_on);
         self.names.replace(Names::of(shell));
@@ -84,7 +84,7 @@ impl Teacher {
         }
         let heard = std::mem::take(&mut *self.heard.borrow_mut());
         let command = self.command.take();
-        if self.thought.borrow().is_some() {
+        if self.pending_tip.borrow().is_some() {
             return;
         }
         let names = self.names.borrow();
@@ -92,7 +92,7 @@ impl Teacher {
         let output = String::from_utf8_lossy(&heard);
         let command = command.trim_end_matches('\n');
         let case = Case::new(command, code, &output, shell.kernel().profile(), &names, members);
-        self.thought.replace(hint(&case));
+        self.pending_tip.replace(hint(&case));
     }
 
     /// The tip for a program in this entry that is waiting for input. A user who forgot the value
@@ -109,8 +109,8 @@ impl Teacher {
     }
 
     /// Takes the tip to show before the entry's end is reported.
-    pub(crate) fn thought(&self) -> Option<String> {
-        self.thought.take()
+    pub(crate) fn pending_tip(&self) -> Option<String> {
+        self.pending_tip.take()
     }
 }
 

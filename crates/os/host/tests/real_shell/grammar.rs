@@ -1,9 +1,9 @@
 //! Scripts from a grammar: the same seed gives the same script.
 
 /// A seeded random number generator.
-struct Chance(u64);
+struct Rng(u64);
 
-impl Chance {
+impl Rng {
     /// splitmix64.
     fn next(&mut self) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
@@ -51,7 +51,7 @@ const FILES: &[&str] = &["f1", "f2", "b.txt", "new"];
 
 /// A short script.
 pub(super) fn script(seed: u64) -> String {
-    let chance = &mut Chance(seed.wrapping_mul(0x5851_f42d_4c95_7f2d).wrapping_add(1));
+    let chance = &mut Rng(seed.wrapping_mul(0x5851_f42d_4c95_7f2d).wrapping_add(1));
     let mut text = String::new();
     text.push_str("printf 'pear 3\\napple 10\\nfig 2\\napple 7\\n\\nkiwi,x 1\\n' > f1; printf 'b\\na\\nc a b\\n' > f2\n");
     if chance.below(5) == 0 {
@@ -76,7 +76,7 @@ fn quoted(value: &str) -> String {
     format!("'{}'", value.replace('\'', "'\\''"))
 }
 
-fn statement(chance: &mut Chance, depth: usize) -> String {
+fn statement(chance: &mut Rng, depth: usize) -> String {
     let kinds = if depth > 2 { 8 } else { 17 };
     match chance.below(kinds) {
         0 | 1 => format!("{}={}", chance.of(NAMES), quoted(chance.of(VALUES))),
@@ -120,7 +120,7 @@ fn statement(chance: &mut Chance, depth: usize) -> String {
     }
 }
 
-fn assignment(chance: &mut Chance) -> String {
+fn assignment(chance: &mut Rng) -> String {
     let name = chance.of(NAMES);
     match chance.below(7) {
         0 => format!("{name}+={}", quoted(chance.of(VALUES))),
@@ -133,7 +133,7 @@ fn assignment(chance: &mut Chance) -> String {
     }
 }
 
-fn output(chance: &mut Chance) -> String {
+fn output(chance: &mut Rng) -> String {
     let (first, second) = (word(chance), word(chance));
     match chance.below(5) {
         0 => format!("echo {first} {second}"),
@@ -144,7 +144,7 @@ fn output(chance: &mut Chance) -> String {
     }
 }
 
-fn condition(chance: &mut Chance) -> String {
+fn condition(chance: &mut Rng) -> String {
     let (left, right) = (word(chance), chance.of(PATTERNS));
     match chance.below(8) {
         0 => format!("[[ {left} == {right} ]]"),
@@ -160,7 +160,7 @@ fn condition(chance: &mut Chance) -> String {
     }
 }
 
-fn word(chance: &mut Chance) -> String {
+fn word(chance: &mut Rng) -> String {
     match chance.below(7) {
         0 => quoted(chance.of(VALUES)),
         1 => chance.of(&["*", "f?", "a{b,c}d", "{1..3}", "x", "7", "\\$x", "no*thing"]).into(),
@@ -171,7 +171,7 @@ fn word(chance: &mut Chance) -> String {
     }
 }
 
-fn expansion(chance: &mut Chance) -> String {
+fn expansion(chance: &mut Rng) -> String {
     let name = chance.of(NAMES);
     match chance.below(20) {
         0..=3 => format!("${name}"),
@@ -202,7 +202,7 @@ fn expansion(chance: &mut Chance) -> String {
     }
 }
 
-fn number(chance: &mut Chance, depth: usize) -> String {
+fn number(chance: &mut Rng, depth: usize) -> String {
     if depth > 2 || chance.below(3) == 0 {
         return chance.of(&["1", "2", "7", "0", "010", "0x1f", "i", "2#101", "$#"]).into();
     }
@@ -217,7 +217,7 @@ fn number(chance: &mut Chance, depth: usize) -> String {
 }
 
 /// A command that reads standard input.
-fn reader(chance: &mut Chance) -> String {
+fn reader(chance: &mut Rng) -> String {
     let count = chance.of(NUMBERS).trim_start_matches('-').to_string();
     match chance.below(18) {
         0 => "sort".into(),
@@ -305,7 +305,7 @@ fn reader(chance: &mut Chance) -> String {
     }
 }
 
-fn filter(chance: &mut Chance) -> String {
+fn filter(chance: &mut Rng) -> String {
     let file = chance.of(&["f1", "f2"]);
     let (first, second) = (reader(chance), reader(chance));
     match chance.below(3) {

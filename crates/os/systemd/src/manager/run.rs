@@ -11,7 +11,7 @@ use crate::service::{Command, Restart, Service, Type};
 use crate::spawn::{Spawned, end_text};
 
 /// Time allowed for a process's output to reach the journal.
-const LAST_WORDS_US: u64 = 500;
+const OUTPUT_FLUSH_US: u64 = 500;
 /// Signals that count as a clean exit.
 const CLEAN_SIGNALS: [i32; 4] = [posix::SIGHUP, posix::SIGINT, posix::SIGPIPE, posix::SIGTERM];
 
@@ -54,7 +54,7 @@ impl Manager {
                 self.set(&**kernel, unit, Active::Inactive);
                 return self.started(unit, Outcome::Success);
             }
-            if self.is_too_often(kernel, unit, service) {
+            if self.hit_start_limit(kernel, unit, service) {
                 self.log(
                     &**kernel,
                     &unit.name,
@@ -105,8 +105,8 @@ impl Manager {
             let until_us = kernel.now_us().saturating_add(service.restart_us);
             let mut timer = Box::pin(kernel.clock().sleep_until_us(until_us));
             let stops = std::future::poll_fn(|cx| {
-                let (stops, hurries) = (unit.state.borrow().stops, unit.state.borrow().hurries);
-                if stops || hurries || timer.as_mut().poll(cx).is_ready() {
+                let (stops, start_now) = (unit.state.borrow().stops, unit.state.borrow().start_now);
+                if stops || start_now || timer.as_mut().poll(cx).is_ready() {
                     return Poll::Ready(stops);
                 }
                 unit.listen(cx);
@@ -120,7 +120,7 @@ impl Manager {
             let count = {
                 let mut state = unit.state.borrow_mut();
                 state.restarts += 1;
-                (state.hurries, state.active) = (false, Active::Activating);
+                (state.start_now, state.active) = (false, Active::Activating);
                 state.restarts
             };
             let text =
@@ -139,15 +139,15 @@ impl Manager {
         self.started(unit, outcome);
     }
 
-    fn is_too_often(&self, kernel: &Rc<dyn Kernel>, unit: &Unit, service: &Service) -> bool {
+    fn hit_start_limit(&self, kernel: &Rc<dyn Kernel>, unit: &Unit, service: &Service) -> bool {
         let now_us = kernel.now_us();
         let mut state = unit.state.borrow_mut();
         state.starts.retain(|start| now_us - start < service.limit_us);
-        let is_too_often = service.limit_burst > 0 && state.starts.len() >= service.limit_burst;
-        if !is_too_often {
+        let hit_start_limit = service.limit_burst > 0 && state.starts.len() >= service.limit_burst;
+        if !hit_start_limit {
             state.starts.push(now_us);
         }
-        is_too_often
+        hit_start_limit
     }
 
     /// Checks the unit's conditions. If one is not met, the unit is neither started nor retried.
@@ -231,15 +231,15 @@ impl Manager {
         let (proc, mut running) = match spawned {
             Spawned::Runs(proc, running) => (proc, running),
             Spawned::Broken(broken) => {
-                self.tell(&**kernel, &unit.name, &broken);
+                self.log_spawn_failure(&**kernel, &unit.name, &broken);
                 return self.ended(kernel, unit, End::Status(broken.status));
             }
         };
         if service.kind == Type::Exec {
             begin(self);
         }
-        let patience = |us: u64| kernel.clock().sleep_until_us(kernel.now_us().saturating_add(us));
-        let mut timer = Box::pin(patience(match service.kind {
+        let timeout = |us: u64| kernel.clock().sleep_until_us(kernel.now_us().saturating_add(us));
+        let mut timer = Box::pin(timeout(match service.kind {
             Type::Notify => service.timeout_start_us,
             _ => u64::MAX,
         }));
@@ -273,7 +273,7 @@ impl Manager {
             match next {
                 Next::Ended(end) => {
                     // Let its final output reach the journal before the exit message.
-                    kernel.sleep_us(LAST_WORDS_US).await;
+                    kernel.sleep_us(OUTPUT_FLUSH_US).await;
                     let outcome = self.ended(kernel, unit, end);
                     return match outcome {
                         _ if timed_out => Outcome::Timeout,
@@ -283,9 +283,9 @@ impl Manager {
                 }
                 Next::Ready => {
                     // Let its earlier output reach the journal before the start message.
-                    kernel.sleep_us(LAST_WORDS_US).await;
+                    kernel.sleep_us(OUTPUT_FLUSH_US).await;
                     is_ready = true;
-                    timer = Box::pin(patience(u64::MAX));
+                    timer = Box::pin(timeout(u64::MAX));
                     begin(self);
                 }
                 Next::Stop => {
@@ -296,7 +296,7 @@ impl Manager {
                         self.helper(kernel, unit, service, command).await;
                     }
                     service.terminate(&**kernel, proc.pid);
-                    timer = Box::pin(patience(service.timeout_stop_us));
+                    timer = Box::pin(timeout(service.timeout_stop_us));
                 }
                 Next::Late if is_stopping || timed_out => {
                     let text = format!("{}: State 'stop-sigterm' timed out. Killing.", unit.name);
@@ -307,13 +307,13 @@ impl Manager {
                         self.log(&**kernel, &unit.name, text);
                     }
                     kernel.signal_tree(proc.pid, SIGKILL);
-                    (timed_out, timer) = (true, Box::pin(patience(u64::MAX)));
+                    (timed_out, timer) = (true, Box::pin(timeout(u64::MAX)));
                 }
                 Next::Late => {
                     let text = format!("{}: start operation timed out. Terminating.", unit.name);
                     self.log(&**kernel, &unit.name, text);
                     service.terminate(&**kernel, proc.pid);
-                    (timed_out, timer) = (true, Box::pin(patience(service.timeout_stop_us)));
+                    (timed_out, timer) = (true, Box::pin(timeout(service.timeout_stop_us)));
                 }
             }
         }
@@ -351,7 +351,7 @@ impl Manager {
         let end = match spawned {
             Ok(Spawned::Runs(_, running)) => running.await,
             Ok(Spawned::Broken(broken)) => {
-                self.tell(&**kernel, &unit.name, &broken);
+                self.log_spawn_failure(&**kernel, &unit.name, &broken);
                 End::Status(broken.status)
             }
             Err(_) => return false,

@@ -158,7 +158,7 @@ impl Transfer<'_> {
                 Ok(address) => address,
                 Err(failure) => return Ok(Err(failure)),
             };
-            self.tell_request(&url, &request).await?;
+            self.print_request(&url, &request).await?;
             let message = Bytes::from(request.encode_to_vec());
             let metadata = match url.is_secure && !is_outside {
                 true => match tls::session(self.process, self.options, &url.host, &address).await {
@@ -268,7 +268,7 @@ impl Transfer<'_> {
             Err(end) => return Ok(Err(broken(url, &end))),
         };
         let Ok(mut head) = head else { return Ok(Err(empty())) };
-        self.tell_head(&head).await?;
+        self.print_head(&head).await?;
         self.write(&std::mem::take(&mut head.body), false).await?;
         loop {
             match stream.next().await {
@@ -284,7 +284,7 @@ impl Transfer<'_> {
 
     async fn finish(&self, response: &Response, streamed: bool) -> Outcome<()> {
         if !streamed {
-            self.tell_head(response).await?;
+            self.print_head(response).await?;
         }
         let failed = self.options.fail && response.status >= 400;
         if !streamed && !failed {
@@ -308,7 +308,7 @@ impl Transfer<'_> {
         Ok(Ok(()))
     }
 
-    async fn tell_request(&self, url: &Url, request: &Request) -> Result<(), Exit> {
+    async fn print_request(&self, url: &Url, request: &Request) -> Result<(), Exit> {
         if !self.options.verbose {
             return Ok(());
         }
@@ -322,7 +322,7 @@ impl Transfer<'_> {
     }
 
     /// Prints the status line and headers, if the options ask for them.
-    async fn tell_head(&self, response: &Response) -> Result<(), Exit> {
+    async fn print_head(&self, response: &Response) -> Result<(), Exit> {
         let mut lines = vec![format!("HTTP/1.1 {} {}", response.status, reason(response.status))];
         lines.extend(response.headers.iter().map(|h| format!("{}: {}", h.name, h.value)));
         lines.push(String::new());

@@ -311,9 +311,9 @@ fn initial_cluster(
     name: &str,
     advertised: &[String],
 ) -> Result<Vec<(String, String)>, String> {
-    let untold = format!("{DEFAULT_NAME}={PEER_URL}");
-    let text = given.text("initial-cluster").unwrap_or(&untold);
-    if text == untold && name != DEFAULT_NAME {
+    let default_cluster = format!("{DEFAULT_NAME}={PEER_URL}");
+    let text = given.text("initial-cluster").unwrap_or(&default_cluster);
+    if text == default_cluster && name != DEFAULT_NAME {
         return Ok(advertised.iter().map(|url| (name.to_string(), url.clone())).collect());
     }
     let mut members = Vec::new();

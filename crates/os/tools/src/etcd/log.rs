@@ -220,7 +220,7 @@ impl<'p> Log<'p> {
     }
 
     /// Logs a bootstrap failure. 3.5 omits its warning unless the data directory is new.
-    pub(super) async fn unfounded(&self, text: &str, is_new: bool) -> Result<(), Exit> {
+    pub(super) async fn bootstrap_failed(&self, text: &str, is_new: bool) -> Result<(), Exit> {
         let fields = [("error", json_string(text)), ("stacktrace", json_string(TRACE))];
         // Warnings have no trace.
         let count = if self.profile() == Profile::V3_5 { 1 } else { 2 };

@@ -32,7 +32,7 @@ use log::{Closed, Log, Place, Serving};
 use tls::Listener;
 
 /// How long etcd waits for the database lock before logging that it is waiting.
-const LOCK_PATIENCE_US: u64 = 10_000_000;
+const LOCK_WARNING_US: u64 = 10_000_000;
 
 pub(super) async fn etcd(process: Process) -> ToolResult {
     let (profile, files) = (process.kernel.profile(), GoFiles::of(&process));
@@ -118,7 +118,7 @@ async fn start(process: &Process, flags: EtcdFlags) -> ToolResult {
             }
             (MemberEnd::Locked, None) => {
                 let db = path::join(&dirs[0], "member/snap/db");
-                process.kernel.sleep_us(LOCK_PATIENCE_US).await;
+                process.kernel.sleep_us(LOCK_WARNING_US).await;
                 log.locked(&db.text()).await?;
                 process.kernel.data_dir_is_free(&db).await;
                 continue;
@@ -133,7 +133,7 @@ async fn start(process: &Process, flags: EtcdFlags) -> ToolResult {
                 log.fatal(Place::Start, &reason).await.map(|()| 1)
             }
             (MemberEnd::Unfounded { reason }, None) => {
-                log.unfounded(&reason, is_new).await.map(|()| 1)
+                log.bootstrap_failed(&reason, is_new).await.map(|()| 1)
             }
             (MemberEnd::Failed { reason }, None) => {
                 let is_serving = serving.as_ref() == Some(&reason);

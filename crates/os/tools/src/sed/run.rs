@@ -83,7 +83,7 @@ pub(super) struct Sed<'a> {
     hold_is_ended: bool,
     out: Vec<u8>,
     /// The last output had no terminator, so one must precede any further output.
-    owes_end: bool,
+    needs_terminator: bool,
     /// Output queued for the end of the cycle: texts of `a` and files of `r`.
     after: Vec<Result<String, String>>,
     last_regex: Option<Regex>,
@@ -122,7 +122,7 @@ impl<'a> Sed<'a> {
             is_ended: true,
             hold_is_ended: true,
             out: Vec::new(),
-            owes_end: false,
+            needs_terminator: false,
             after: Vec::new(),
             last_regex: None,
             written: Vec::new(),
@@ -131,7 +131,7 @@ impl<'a> Sed<'a> {
 
     /// Takes the output for one file.
     pub(super) fn take_out(&mut self) -> Vec<u8> {
-        self.owes_end = false;
+        self.needs_terminator = false;
         std::mem::take(&mut self.out)
     }
 
@@ -194,12 +194,12 @@ impl<'a> Sed<'a> {
         self.say(&posix::uncarry(&self.pattern));
         match self.is_ended {
             true => self.out.push(self.end as u8),
-            false => self.owes_end = true,
+            false => self.needs_terminator = true,
         }
     }
 
     fn say(&mut self, bytes: &[u8]) {
-        if std::mem::take(&mut self.owes_end) {
+        if std::mem::take(&mut self.needs_terminator) {
             self.out.push(b'\n');
         }
         self.out.extend_from_slice(bytes);

@@ -68,8 +68,8 @@ impl Wget<'_> {
         if session.is_err() {
             self.say("WARNING: Could not save SSL session data for socket 3\n").await?;
         }
-        let is_careless = self.options.has(INSECURE);
-        let level = if is_careless { "WARNING" } else { "ERROR" };
+        let is_insecure = self.options.has(INSECURE);
+        let level = if is_insecure { "WARNING" } else { "ERROR" };
         let chain = server.judge(self.process, &config.roots);
         let faults = match &chain {
             Ok(()) => "",
@@ -96,7 +96,7 @@ impl Wget<'_> {
         if let Some(text) = &own {
             self.say(text).await?;
         }
-        if !is_careless && (chain.is_err() || own.is_some()) {
+        if !is_insecure && (chain.is_err() || own.is_some()) {
             return Ok(Err(Ended::With(5)));
         }
         match session {

@@ -9,7 +9,7 @@ use super::{Checkers, What};
 use crate::{HostInput, Micros};
 
 /// An owned copy of one observation. A call is identified by (host, call number).
-pub(crate) enum Sight {
+pub(crate) enum Observation {
     /// A member emitted a trace.
     Trace { member: u16, trace: Trace },
     /// A member acknowledged the write at this index.
@@ -28,7 +28,7 @@ pub(crate) enum Sight {
 
 impl Checkers {
     /// Queues an observation for [`Checkers::catch_up`].
-    pub(crate) fn saw(&mut self, time: Micros, sight: Sight) {
+    pub(crate) fn saw(&mut self, time: Micros, sight: Observation) {
         self.backlog.push((time, sight));
     }
 
@@ -42,27 +42,31 @@ impl Checkers {
         self.backlog = backlog;
     }
 
-    fn judge(&mut self, sight: Sight) {
+    fn judge(&mut self, sight: Observation) {
         match sight {
-            Sight::Trace { member, trace } => self.trace(member, &trace),
-            Sight::Acknowledged { member, index } => {
-                self.tell(member, What::Acknowledged { index });
+            Observation::Trace { member, trace } => self.trace(member, &trace),
+            Observation::Acknowledged { member, index } => {
+                self.dispatch(member, What::Acknowledged { index });
             }
-            Sight::Heard { host, inputs } => {
+            Observation::Heard { host, inputs } => {
                 inputs.iter().for_each(|input| self.host_heard(host, input));
             }
-            Sight::Asked { call, member, method, request } => {
+            Observation::Asked { call, member, method, request } => {
                 if let Some(member) = member {
                     let (method, request) = (method.as_str(), &request);
                     self.losses.asked(call, member, method, request);
                     let asked = What::Asked { host: call.0, call: call.1, method, request };
-                    self.tell(member, asked);
+                    self.dispatch(member, asked);
                 }
                 self.see(&Seen::Asked { call, method: &method, request: &request });
             }
-            Sight::Opened { call, method } => self.see(&Seen::Opened { call, method: &method }),
-            Sight::Sent { call, message } => self.see(&Seen::Sent { call, message: &message }),
-            Sight::GaveUp { call } => self.gave_up(call),
+            Observation::Opened { call, method } => {
+                self.see(&Seen::Opened { call, method: &method })
+            }
+            Observation::Sent { call, message } => {
+                self.see(&Seen::Sent { call, message: &message })
+            }
+            Observation::GaveUp { call } => self.gave_up(call),
         }
     }
 }

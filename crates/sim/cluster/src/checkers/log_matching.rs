@@ -30,7 +30,7 @@ impl Checker for LogMatching {
                 // The last bit may represent several members, so their entries are kept.
                 let alone = if step.member < 63 { bit(step.member) } else { 0 };
                 let after =
-                    self.entries.extract_if((end, 0).., |_, (_, tellers)| *tellers == alone);
+                    self.entries.extract_if((end, 0).., |_, (_, reporters)| *reporters == alone);
                 after.for_each(drop);
                 (*first_index, log)
             }
@@ -46,8 +46,8 @@ impl Checker for LogMatching {
                 continue;
             }
             let fact = (entry.digest, before);
-            let (known, tellers) = self.entries.entry((index, entry.term)).or_insert((fact, 0));
-            *tellers |= bit(step.member);
+            let (known, reporters) = self.entries.entry((index, entry.term)).or_insert((fact, 0));
+            *reporters |= bit(step.member);
             if *known != fact {
                 return Err(format!(
                     "{} has another entry at index {index} of term {} than some member before",

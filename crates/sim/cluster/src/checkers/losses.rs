@@ -20,10 +20,10 @@ use proto::method;
 use super::Shadow;
 
 /// How many of the most recent writes are recorded.
-const PROMISES_MAX: usize = 1_000;
+const ACKNOWLEDGED_WRITES_MAX: usize = 1_000;
 
 /// An acknowledged write.
-struct Promise {
+struct AcknowledgedWrite {
     revision: i64,
     /// A description of each change, such as `name` or `the deletion of name`.
     keys: Vec<String>,
@@ -38,7 +38,7 @@ pub(super) struct Losses {
     people: Vec<u16>,
     /// Open write calls: method, request and target member.
     asked: BTreeMap<(u16, u64), (String, Bytes, u16)>,
-    promises: VecDeque<Promise>,
+    promises: VecDeque<AcknowledgedWrite>,
     /// New leaders, with their last log index at election.
     elected: BTreeMap<u16, u64>,
 }
@@ -61,11 +61,11 @@ impl Losses {
         let Some(reply) = reply else { return };
         let (keys, revision) = (written(&method, request, reply), proto::revision_of(reply));
         let Some(revision) = revision.filter(|_| !keys.is_empty()) else { return };
-        if self.promises.len() == PROMISES_MAX {
+        if self.promises.len() == ACKNOWLEDGED_WRITES_MAX {
             self.promises.pop_front();
         }
         let cluster_id = members[usize::from(member)].cluster_id;
-        self.promises.push_back(Promise { revision, keys, member, cluster_id });
+        self.promises.push_back(AcknowledgedWrite { revision, keys, member, cluster_id });
     }
 
     /// Processes a trace. If the member is a new leader that lacks writes, returns its name and the

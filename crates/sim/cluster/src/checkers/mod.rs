@@ -30,7 +30,7 @@ use member::{LogDigest, Trace};
 use proto::Status;
 
 use crate::{HostInput, Micros};
-pub(crate) use backlog::Sight;
+pub(crate) use backlog::Observation;
 pub use clients::Judged;
 use clients::{Judge, Seen};
 
@@ -53,7 +53,7 @@ pub(crate) struct Shadow {
 
 /// One step, passed to the checkers after the shadow log has been updated.
 pub(crate) struct Step<'a> {
-    /// The member that acted or was called. [`NOBODY`] for the end of a call.
+    /// The member that acted or was called. [`NO_MEMBER`] for the end of a call.
     pub(crate) member: u16,
     pub(crate) members: &'a [Shadow],
     pub(crate) what: What<'a>,
@@ -121,9 +121,9 @@ pub(crate) struct Checkers {
     lost: Vec<Loss>,
     violations: Vec<String>,
     /// Times of the most recent violations, which have not been reported yet.
-    untold: Vec<Micros>,
+    unreported: Vec<Micros>,
     /// Unchecked observations, oldest first.
-    backlog: Vec<(Micros, Sight)>,
+    backlog: Vec<(Micros, Observation)>,
     now: Micros,
 }
 
@@ -142,7 +142,7 @@ fn properties() -> Properties {
 }
 
 /// Placeholder for a step that belongs to no member.
-const NOBODY: u16 = u16::MAX;
+const NO_MEMBER: u16 = u16::MAX;
 
 /// Violations kept: one bug can break a property at every step.
 const VIOLATIONS_MAX: usize = 50;
@@ -157,7 +157,7 @@ impl Checkers {
             losses: losses::Losses::default(),
             lost: Vec::new(),
             violations: Vec::new(),
-            untold: Vec::new(),
+            unreported: Vec::new(),
             backlog: Vec::new(),
             now: 0,
         }
@@ -268,7 +268,7 @@ impl Checkers {
             Trace::Applied { index, .. } => {
                 let from = shadow.applied + 1;
                 shadow.applied = *index;
-                self.tell(member, What::Applied { from, to: *index });
+                self.dispatch(member, What::Applied { from, to: *index });
             }
             Trace::Role { role, .. } => {
                 self.tally.elections += u64::from(*role == frame::Role::Leader);
@@ -279,8 +279,8 @@ impl Checkers {
         if let Some((leader, writes)) = self.losses.trace(member, trace, &self.members) {
             self.lost.push(Loss { time_us: self.now, leader, writes });
         }
-        self.tell(member, What::Trace(trace));
-        self.see(&Seen::Told { member, trace });
+        self.dispatch(member, What::Trace(trace));
+        self.see(&Seen::Traced { member, trace });
     }
 
     /// Passes a host's input (a reply, a stream message or a failure) to the checkers.
@@ -288,7 +288,7 @@ impl Checkers {
         match input {
             HostInput::Reply { call, result } => {
                 self.losses.ended((host, *call), result.as_ref().ok(), &self.members);
-                self.tell(NOBODY, What::Answered { host, call: *call, result });
+                self.dispatch(NO_MEMBER, What::Answered { host, call: *call, result });
                 self.see(&Seen::Answered { call: (host, *call), result });
             }
             HostInput::Message { call, message } => {
@@ -296,7 +296,7 @@ impl Checkers {
             }
             HostInput::Refused { call } => {
                 self.losses.ended((host, *call), None, &self.members);
-                self.tell(NOBODY, What::Unanswered { host, call: *call });
+                self.dispatch(NO_MEMBER, What::Unanswered { host, call: *call });
                 self.see(&Seen::Refused { call: (host, *call) });
             }
             HostInput::ConnectionLost { call } => self.gave_up((host, *call)),
@@ -322,7 +322,7 @@ impl Checkers {
     /// The client no longer waits for this call.
     fn gave_up(&mut self, call: (u16, u64)) {
         self.losses.ended(call, None, &self.members);
-        self.tell(NOBODY, What::Unanswered { host: call.0, call: call.1 });
+        self.dispatch(NO_MEMBER, What::Unanswered { host: call.0, call: call.1 });
         self.see(&Seen::Lost { call });
     }
 
@@ -330,7 +330,7 @@ impl Checkers {
         self.catch_up();
         self.now = time;
         for member in 0..self.members.len() {
-            self.tell(member as u16, What::Finish);
+            self.dispatch(member as u16, What::Finish);
         }
         self.see(&Seen::Finish);
     }
@@ -346,12 +346,12 @@ impl Checkers {
         if self.violations.len() < VIOLATIONS_MAX {
             let (ms, us) = (self.now / 1000, self.now % 1000);
             self.violations.push(format!("{name} at {ms}.{us:03} ms: {text}"));
-            self.untold.push(self.now);
+            self.unreported.push(self.now);
         }
     }
 
     /// Passes a member's step to its cluster's checkers, and any other step to all checkers.
-    fn tell(&mut self, member: u16, what: What<'_>) {
+    fn dispatch(&mut self, member: u16, what: What<'_>) {
         let step = Step { member, members: &self.members, what };
         let mut found = Vec::new();
         let mut check = |checkers: &mut Properties| {
@@ -379,7 +379,7 @@ impl Checkers {
 
     /// Takes the unreported violations, each with its time.
     pub(crate) fn take_new(&mut self) -> Vec<(Micros, String)> {
-        let times = std::mem::take(&mut self.untold);
+        let times = std::mem::take(&mut self.unreported);
         let told = self.violations.len() - times.len();
         times.into_iter().zip(self.violations[told..].iter().cloned()).collect()
     }

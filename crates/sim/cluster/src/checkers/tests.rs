@@ -30,13 +30,13 @@ fn found(steps: &[(u16, Trace)], acknowledged: &[(u16, u64)], after: &[(u16, Tra
         checkers.add_member(name);
     }
     for (time, (member, trace)) in (0..).zip(steps) {
-        checkers.saw(time, Sight::Trace { member: *member, trace: trace.clone() });
+        checkers.saw(time, Observation::Trace { member: *member, trace: trace.clone() });
     }
     for (member, index) in acknowledged {
-        checkers.saw(50, Sight::Acknowledged { member: *member, index: *index });
+        checkers.saw(50, Observation::Acknowledged { member: *member, index: *index });
     }
     for (time, (member, trace)) in (100..).zip(after) {
-        checkers.saw(time, Sight::Trace { member: *member, trace: trace.clone() });
+        checkers.saw(time, Observation::Trace { member: *member, trace: trace.clone() });
     }
     checkers.finish(1000);
     let mut names: Vec<&str> =
@@ -155,11 +155,11 @@ fn an_acknowledgement_before_apply_is_caught() {
 fn told(checkers: &mut Checkers, call: u64, method: &str, revision: i64) {
     use proto::etcdserverpb::{PutResponse, ResponseHeader};
     let (method, request) = (method.to_string(), Bytes::new());
-    checkers.saw(call, Sight::Asked { call: (0, call), member: Some(0), method, request });
+    checkers.saw(call, Observation::Asked { call: (0, call), member: Some(0), method, request });
     let header = Some(ResponseHeader { revision, ..ResponseHeader::default() });
     let reply = prost::Message::encode_to_vec(&PutResponse { header, prev_kv: None });
     let inputs = vec![HostInput::Reply { call, result: Ok(reply.into()) }];
-    checkers.saw(call, Sight::Heard { host: 0, inputs });
+    checkers.saw(call, Observation::Heard { host: 0, inputs });
 }
 
 #[test]
@@ -217,17 +217,17 @@ fn replaced_files_start_a_new_history_if_no_member_runs() {
     let run = |others_run: bool| {
         let mut checkers = Checkers::all();
         (0..2).for_each(|_| checkers.add_member("m"));
-        checkers.saw(1, Sight::Trace { member: 0, trace: started(&[entry(1, 10)]) });
-        checkers.saw(1, Sight::Trace { member: 1, trace: started(&[entry(1, 10)]) });
-        checkers.saw(2, Sight::Trace { member: 0, trace: applied(1) });
-        checkers.saw(3, Sight::Acknowledged { member: 0, index: 1 });
+        checkers.saw(1, Observation::Trace { member: 0, trace: started(&[entry(1, 10)]) });
+        checkers.saw(1, Observation::Trace { member: 1, trace: started(&[entry(1, 10)]) });
+        checkers.saw(2, Observation::Trace { member: 0, trace: applied(1) });
+        checkers.saw(3, Observation::Acknowledged { member: 0, index: 1 });
         checkers.ended(4, 0);
         if !others_run {
             checkers.ended(4, 1);
         }
         checkers.changed_by_hand(0);
-        checkers.saw(5, Sight::Trace { member: 0, trace: started(&[entry(1, 11)]) });
-        checkers.saw(6, Sight::Trace { member: 0, trace: leader(2) });
+        checkers.saw(5, Observation::Trace { member: 0, trace: started(&[entry(1, 11)]) });
+        checkers.saw(6, Observation::Trace { member: 0, trace: leader(2) });
         checkers.catch_up();
         checkers.violations().to_vec()
     };
@@ -286,12 +286,12 @@ fn a_late_first_start_does_not_erase_the_history_of_a_simulation() {
     let mut checkers = Checkers::all();
     checkers.judge_clients();
     (0..2).for_each(|_| checkers.add_member("m"));
-    checkers.saw(1, Sight::Trace { member: 0, trace: started(&[entry(1, 10)]) });
-    checkers.saw(2, Sight::Trace { member: 0, trace: applied(1) });
+    checkers.saw(1, Observation::Trace { member: 0, trace: started(&[entry(1, 10)]) });
+    checkers.saw(2, Observation::Trace { member: 0, trace: applied(1) });
     checkers.ended(3, 0);
     checkers.changed_by_hand(1);
-    checkers.saw(4, Sight::Trace { member: 1, trace: started(&[entry(1, 11)]) });
-    checkers.saw(5, Sight::Trace { member: 1, trace: applied(1) });
+    checkers.saw(4, Observation::Trace { member: 1, trace: started(&[entry(1, 11)]) });
+    checkers.saw(5, Observation::Trace { member: 1, trace: applied(1) });
     checkers.catch_up();
     let violations = checkers.violations();
     assert!(

@@ -4,8 +4,8 @@ use frame::{LogKind, Outcome};
 use member::{Input, Output};
 
 use super::{HostAnswer, HostTurn, MemberAnswer, Notice, Window, World};
-use crate::checkers::Sight;
-use crate::messages::{Question, nameless};
+use crate::checkers::Observation;
+use crate::messages::{Question, without_listener_metadata};
 use crate::queue::Event;
 use crate::trace::{TurnDone, TurnTrace};
 use crate::{ActorId, HostInput, HostOutput, MemberEnd, Micros};
@@ -64,10 +64,10 @@ impl World {
             self.log.found(time, LogKind::Violation, text);
         }
         let lost = self.checkers.lost();
-        for loss in &lost[self.losses_told..] {
+        for loss in &lost[self.losses_logged..] {
             self.log.found(loss.time_us, LogKind::Fault, loss.text());
         }
-        self.losses_told = lost.len();
+        self.losses_logged = lost.len();
     }
 
     fn member_turn(&mut self, time: Micros, actor: u16, inputs: Vec<Input>, done: TurnDone) {
@@ -88,7 +88,7 @@ impl World {
             }
         }
         let starts = inputs.iter().any(|input| matches!(input, Input::Start { .. }));
-        if starts && !self.outlives_start(time, actor, &outputs) {
+        if starts && !self.survives_start(time, actor, &outputs) {
             return;
         }
         for output in outputs {
@@ -100,8 +100,8 @@ impl World {
             }
         }
         let slot = &mut self.members[usize::from(actor)];
-        if starts && slot.over_rot && slot.process.is_alive() {
-            slot.over_rot = false;
+        if starts && slot.started_on_corrupt_disk && slot.process.is_alive() {
+            slot.started_on_corrupt_disk = false;
             self.disk_tally.harmless += 1;
         }
     }
@@ -127,7 +127,7 @@ impl World {
             Output::Message { call, message } => self.stream_message(time, from, call, message),
             Output::Reply { call, result, index } => {
                 if result.is_ok() && index > 0 {
-                    self.checkers.saw(time, Sight::Acknowledged { member: actor, index });
+                    self.checkers.saw(time, Observation::Acknowledged { member: actor, index });
                 }
                 self.reply(time, from, call, result);
             }
@@ -136,7 +136,7 @@ impl World {
             }
             Output::Trace(trace) => {
                 self.traced(time, actor, &trace);
-                self.checkers.saw(time, Sight::Trace { member: actor, trace });
+                self.checkers.saw(time, Observation::Trace { member: actor, trace });
             }
             Output::Exited => self.stopped(time, actor, "stopped"),
             Output::Removed => self.stopped(time, actor, "removed from the cluster"),
@@ -171,28 +171,28 @@ impl World {
                 _ => {}
             }
         }
-        self.checkers.saw(time, Sight::Heard { host: actor, inputs });
+        self.checkers.saw(time, Observation::Heard { host: actor, inputs });
         for output in outputs {
             match output {
                 HostOutput::Call { call, address, method, metadata, request } => {
-                    let metadata = nameless(metadata);
+                    let metadata = without_listener_metadata(metadata);
                     let (asked, sent) = (method.clone(), request.clone());
                     let request = self.tamper_request((actor, call), &method, request);
                     let question = Question { method, metadata, request: Some(request) };
                     let member = self.call(time, actor, call, &address, question);
                     let call = (actor, call);
-                    let sight = Sight::Asked { call, member, method: asked, request: sent };
+                    let sight = Observation::Asked { call, member, method: asked, request: sent };
                     self.checkers.saw(time, sight);
                 }
                 HostOutput::Open { call, address, method, metadata } => {
-                    let metadata = nameless(metadata);
-                    let sight = Sight::Opened { call: (actor, call), method: method.clone() };
+                    let metadata = without_listener_metadata(metadata);
+                    let sight = Observation::Opened { call: (actor, call), method: method.clone() };
                     self.checkers.saw(time, sight);
                     let question = Question { method, metadata, request: None };
                     self.call(time, actor, call, &address, question);
                 }
                 HostOutput::Message { call, message } => {
-                    let sight = Sight::Sent { call: (actor, call), message: message.clone() };
+                    let sight = Observation::Sent { call: (actor, call), message: message.clone() };
                     self.checkers.saw(time, sight);
                     self.on_stream(time, actor, call, Some(message));
                 }
@@ -200,7 +200,7 @@ impl World {
                     self.on_stream(time, actor, call, None);
                 }
                 HostOutput::CancelCall { call } => {
-                    self.checkers.saw(time, Sight::GaveUp { call: (actor, call) });
+                    self.checkers.saw(time, Observation::GaveUp { call: (actor, call) });
                     let slot = &mut self.hosts[usize::from(actor)];
                     slot.call_ended(time, call, Outcome::Unknown, "gave up waiting");
                     self.cancel_call(time, actor, call);
@@ -217,7 +217,7 @@ impl World {
                 HostOutput::ReadDataDirs { call, paths } => {
                     self.read_data_dirs(time, actor, call, paths);
                 }
-                HostOutput::ReadSockets { call } => self.tell_sockets(time, actor, call),
+                HostOutput::ReadSockets { call } => self.reply_sockets(time, actor, call),
                 HostOutput::WriteDataDir { dir } => self.write_data_dir(actor, dir),
                 HostOutput::Clock { epoch_us } => self.clock_moved(time, actor, epoch_us),
                 HostOutput::Serve { call, message } => {

@@ -36,7 +36,7 @@ impl World {
         let (action, origin) = match event {
             Some(Event::Act { action, origin }) => (action, origin),
             Some(Event::Read { host, call, paths }) => {
-                return self.tell_data_dirs(start, host, call, paths);
+                return self.reply_data_dirs(start, host, call, paths);
             }
             _ => return,
         };

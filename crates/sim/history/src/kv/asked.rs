@@ -50,10 +50,10 @@ impl Asked {
     pub(super) fn applied(&mut self, entry: Entry) -> Option<Entry> {
         let key = group_of(&entry.request);
         let Some(group) = self.groups.get_mut(&key) else {
-            return (!is_of_the_cluster(&key)).then_some(entry);
+            return (!needs_no_client(&key)).then_some(entry);
         };
         let owners = group.open.len() + group.lost.len();
-        if owners <= group.entries.len() && !is_of_the_cluster(&key) {
+        if owners <= group.entries.len() && !needs_no_client(&key) {
             return Some(entry);
         }
         group.entries.push_back(entry);
@@ -119,7 +119,7 @@ impl Asked {
     pub(super) fn uncovered(&mut self, request: &Request) -> Option<Entry> {
         let key = group_of(request);
         let group = self.groups.get_mut(&key)?;
-        if !is_of_the_cluster(&key)
+        if !needs_no_client(&key)
             && let Some(place) = group.first_uncovered()
         {
             return group.entries.remove(place);
@@ -137,7 +137,7 @@ impl Asked {
         {
             // Entries without an owner are left for `uncovered`, which reports them.
             let owned = group.lost.first().is_some_and(|(seq, _)| *seq < entry.seq);
-            if !owned && !is_of_the_cluster(key) {
+            if !owned && !needs_no_client(key) {
                 break;
             }
             if owned {
@@ -166,7 +166,7 @@ impl Group {
 
 /// Whether the cluster may propose this itself: lease expiry and automatic compaction need no
 /// client.
-fn is_of_the_cluster(request: &Request) -> bool {
+fn needs_no_client(request: &Request) -> bool {
     matches!(request, Request::LeaseRevoke { .. } | Request::Compact { .. })
 }
 

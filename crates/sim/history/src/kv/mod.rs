@@ -98,7 +98,7 @@ pub struct Checker {
     asked: Asked,
     floor: Floor,
     claims: VecDeque<(Request, OpId, u32, u64)>,
-    recipes: BTreeSet<Bytes>,
+    served_prefixes: BTreeSet<Bytes>,
     violations: Vec<String>,
     counts: Counts,
 }
@@ -122,7 +122,7 @@ impl Checker {
             asked: Asked::default(),
             floor: Floor { revision: 0, compacted: -1, by: None },
             claims: VecDeque::new(),
-            recipes: BTreeSet::new(),
+            served_prefixes: BTreeSet::new(),
             violations: Vec::new(),
             counts: Counts::default(),
         }
@@ -132,8 +132,9 @@ impl Checker {
     /// and elections. The effects of such entries are still checked.
     pub fn served(&mut self, prefix: Bytes) {
         // No key is empty, and the empty prefix would excuse everything.
-        if !prefix.is_empty() && !self.recipes.iter().any(|known| prefix.starts_with(known)) {
-            self.recipes.insert(prefix);
+        if !prefix.is_empty() && !self.served_prefixes.iter().any(|known| prefix.starts_with(known))
+        {
+            self.served_prefixes.insert(prefix);
         }
     }
 
@@ -170,7 +171,7 @@ impl Checker {
         let due = self.replay.apply(&request);
         let entry = Entry { seq: self.seq, index, due, request };
         if let Some(entry) = self.asked.applied(entry) {
-            self.nobodys(&entry);
+            self.report_unowned(&entry);
         }
         self.forget();
     }
@@ -316,18 +317,18 @@ impl Checker {
                     let index = entry.index;
                     self.violation(format!("{name} was refused, but entry {index} is its own"));
                 }
-                None => self.nobodys(&entry),
+                None => self.report_unowned(&entry),
             }
         }
     }
 
-    fn nobodys(&mut self, entry: &Entry) {
+    fn report_unowned(&mut self, entry: &Entry) {
         if self.asked.has_forgotten() {
             self.counts.not_judged += 1;
             return;
         }
         let Entry { index, request, .. } = entry;
-        if self.recipes.iter().any(|prefix| request.writes_only_under(prefix)) {
+        if self.served_prefixes.iter().any(|prefix| request.writes_only_under(prefix)) {
             return;
         }
         let claim = self.claims.iter().rev().find(|(claimed, ..)| claimed == request);

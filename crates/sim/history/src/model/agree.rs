@@ -9,9 +9,9 @@ use crate::request::{Answer, KeyValue, Op, Order, RangeAnswer, RangeRequest, Req
 /// The first difference, as the end of a sentence: "answered revision 3 where 2 was due".
 pub fn agrees(request: &Request, due: &Response, seen: &Response) -> Result<(), String> {
     // A mismatched error is more informative than a missing revision.
-    let both_told =
+    let both_failed =
         !matches!(due.answer, Answer::Error(_)) && !matches!(seen.answer, Answer::Error(_));
-    if both_told
+    if both_failed
         && let (Some(due), Some(seen)) = (due.revision, seen.revision)
         && due != seen
     {

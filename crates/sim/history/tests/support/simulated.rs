@@ -10,9 +10,9 @@ use history::request::{
 use super::naive::Naive;
 
 /// SplitMix64: a generator of a few lines, the same everywhere.
-pub(crate) struct Chance(pub(crate) u64);
+pub(crate) struct SplitMix64(pub(crate) u64);
 
-impl Chance {
+impl SplitMix64 {
     /// Below `n`.
     pub(crate) fn below(&mut self, n: u64) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
@@ -64,7 +64,7 @@ struct Pending {
 
 /// A history of about `steps` events by `clients` clients, and the store at its end.
 pub(crate) fn history(seed: u64, steps: u32, clients: u32, plain: bool) -> (Vec<Fed>, Naive) {
-    let mut chance = Chance(seed);
+    let mut chance = SplitMix64(seed);
     let mut store = Naive::new();
     let mut fed = Vec::new();
     let mut pending: Vec<Pending> = Vec::new();
@@ -89,7 +89,7 @@ pub(crate) fn history(seed: u64, steps: u32, clients: u32, plain: bool) -> (Vec<
 
 /// Something happens to a pending operation.
 fn step(
-    chance: &mut Chance,
+    chance: &mut SplitMix64,
     store: &mut Naive,
     pending: &mut Vec<Pending>,
     place: usize,
@@ -129,7 +129,7 @@ fn step(
 }
 
 /// A read is served by the newest state, or, when it may be stale, by any.
-fn serve(chance: &mut Chance, store: &Naive, p: &Pending) -> Response {
+fn serve(chance: &mut SplitMix64, store: &Naive, p: &Pending) -> Response {
     let current = store.revision();
     match &p.request {
         Request::Kv(Op::Range(range)) if range.serializable => {
@@ -149,7 +149,7 @@ pub(crate) fn key(n: u64) -> Bytes {
 }
 
 /// `plain`: no stale reads, no old revisions, no compactions.
-fn request(chance: &mut Chance, op: u64, revision: i64, plain: bool) -> Request {
+fn request(chance: &mut SplitMix64, op: u64, revision: i64, plain: bool) -> Request {
     let name = key(chance.below(5));
     let prev_kv = chance.below(2) == 0;
     match chance.below(if plain { 80 } else { 100 }) {
@@ -183,11 +183,11 @@ fn request(chance: &mut Chance, op: u64, revision: i64, plain: bool) -> Request 
 }
 
 /// Mostly one that no other operation has.
-fn value(chance: &mut Chance, op: u64) -> Bytes {
+fn value(chance: &mut SplitMix64, op: u64) -> Bytes {
     if chance.below(4) == 0 { Bytes::from_static(b"same") } else { Bytes::from(format!("v{op}")) }
 }
 
-fn txn(chance: &mut Chance, op: u64, revision: i64) -> Request {
+fn txn(chance: &mut SplitMix64, op: u64, revision: i64) -> Request {
     let target = if chance.below(2) == 0 {
         Target::ModRevision(chance.below(revision as u64 + 1) as i64)
     } else {
@@ -195,7 +195,7 @@ fn txn(chance: &mut Chance, op: u64, revision: i64) -> Request {
     };
     let relation = Relation::Equal;
     let compare = Compare { key: key(chance.below(5)), range_end: Bytes::new(), relation, target };
-    let branch = |chance: &mut Chance| {
+    let branch = |chance: &mut SplitMix64| {
         let mut ops = Vec::new();
         if chance.below(3) > 0 {
             let (key, value) = (key(chance.below(3)), value(chance, op));

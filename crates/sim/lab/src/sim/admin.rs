@@ -11,28 +11,28 @@ use proto::etcdserverpb::alarm_request::AlarmAction;
 use proto::etcdserverpb::*;
 use proto::method;
 
-use super::dice::Dice;
-use super::host::{Agent, Heard};
+use super::host::{Agent, CallEvent};
 use super::ops::{alarm, encoded};
-use super::view::{How, Mouth, Phase, User};
+use super::rng::Rng;
+use super::view::{AgentContext, Outcome, Phase, User};
 use crate::Micros;
 
-const PATIENCE_US: Micros = 8_000_000;
+const TIMEOUT_US: Micros = 8_000_000;
 const BACK_OFF_US: Micros = 200_000;
 /// How often to check, at the end of a run, whether space must be freed again.
 const LOOK_US: Micros = 500_000;
 
 /// One call at a time.
 struct Caller {
-    dice: Dice,
+    rng: Rng,
     call: Option<u64>,
     wake_us: Option<Micros>,
 }
 
 impl Caller {
-    fn new(mut dice: Dice) -> Self {
-        let wake_us = Some(dice.within(1_000_000, 5_000_000));
-        Caller { dice, call: None, wake_us }
+    fn new(mut rng: Rng) -> Self {
+        let wake_us = Some(rng.within(1_000_000, 5_000_000));
+        Caller { rng, call: None, wake_us }
     }
 
     fn ask(
@@ -41,18 +41,18 @@ impl Caller {
         address: Option<String>,
         path: &str,
         request: Bytes,
-        mouth: &mut Mouth<'_>,
+        ctx: &mut AgentContext<'_>,
     ) {
-        let address = address.unwrap_or_else(|| mouth.view.some_endpoint(&mut self.dice));
-        self.call = Some(mouth.call(address, User::Root, path, request));
-        self.wake_us = Some(now + PATIENCE_US);
+        let address = address.unwrap_or_else(|| ctx.view.some_endpoint(&mut self.rng));
+        self.call = Some(ctx.call(address, User::Root, path, request));
+        self.wake_us = Some(now + TIMEOUT_US);
     }
 
     /// Cancels the open call, which has timed out. Returns whether there was one.
-    fn gave_up(&mut self, now: Micros, name: &'static str, mouth: &mut Mouth<'_>) -> bool {
+    fn gave_up(&mut self, now: Micros, name: &'static str, ctx: &mut AgentContext<'_>) -> bool {
         let Some(call) = self.call.take() else { return false };
-        mouth.cancel(call);
-        mouth.view.count(name, How::Unknown);
+        ctx.cancel(call);
+        ctx.view.count(name, Outcome::Unknown);
         self.wake_us = Some(now + BACK_OFF_US);
         true
     }
@@ -63,22 +63,22 @@ impl Caller {
         &mut self,
         now: Micros,
         call: u64,
-        heard: Heard,
+        heard: CallEvent,
         name: &'static str,
-        mouth: &mut Mouth<'_>,
-    ) -> Option<Result<Bytes, How>> {
+        ctx: &mut AgentContext<'_>,
+    ) -> Option<Result<Bytes, Outcome>> {
         self.call.take_if(|open| *open == call)?;
         self.wake_us = Some(now + BACK_OFF_US);
         let result = match heard {
-            Heard::Reply(Ok(reply)) => Ok(reply),
-            Heard::Reply(Err(status)) => {
-                mouth.view.learn_failure(name, User::Root, &status);
-                Err(How::Failed)
+            CallEvent::Reply(Ok(reply)) => Ok(reply),
+            CallEvent::Reply(Err(status)) => {
+                ctx.view.learn_failure(name, User::Root, &status);
+                Err(Outcome::Failed)
             }
-            Heard::Refused => Err(How::Failed),
-            Heard::Lost | Heard::Message(_) => Err(How::Unknown),
+            CallEvent::Refused => Err(Outcome::Failed),
+            CallEvent::Lost | CallEvent::Message(_) => Err(Outcome::Unknown),
         };
-        mouth.view.count(name, result.as_ref().err().copied().unwrap_or(How::Done));
+        ctx.view.count(name, result.as_ref().err().copied().unwrap_or(Outcome::Done));
         Some(result)
     }
 }
@@ -90,8 +90,8 @@ pub(crate) struct Login {
 }
 
 impl Login {
-    pub(crate) fn new(dice: Dice) -> Self {
-        Login { caller: Caller::new(dice), user: User::Root }
+    pub(crate) fn new(rng: Rng) -> Self {
+        Login { caller: Caller::new(rng), user: User::Root }
     }
 }
 
@@ -100,33 +100,33 @@ impl Agent for Login {
         self.caller.wake_us
     }
 
-    fn wake(&mut self, now: Micros, mouth: &mut Mouth<'_>) {
-        if self.caller.gave_up(now, "login", mouth) {
+    fn wake(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
+        if self.caller.gave_up(now, "login", ctx) {
             return;
         }
         self.caller.wake_us = Some(now + BACK_OFF_US);
         // Alternate between the users, so that one failing login does not starve the other.
         let other = if self.user == User::Root { User::Limited } else { User::Root };
-        let wanted = &mouth.view.logins_wanted;
+        let wanted = &ctx.view.logins_wanted;
         let Some(user) = [other, self.user].into_iter().find(|user| wanted.contains(user)) else {
             return;
         };
         self.user = user;
         let request =
             AuthenticateRequest { name: user.name().into(), password: user.name().into() };
-        self.caller.ask(now, None, method::auth::AUTHENTICATE, encoded(&request), mouth);
+        self.caller.ask(now, None, method::auth::AUTHENTICATE, encoded(&request), ctx);
     }
 
-    fn hear(&mut self, now: Micros, call: u64, heard: Heard, mouth: &mut Mouth<'_>) {
-        match self.caller.answer(now, call, heard, "login", mouth) {
+    fn hear(&mut self, now: Micros, call: u64, heard: CallEvent, ctx: &mut AgentContext<'_>) {
+        match self.caller.answer(now, call, heard, "login", ctx) {
             Some(Ok(reply)) => {
                 if let Ok(response) = AuthenticateResponse::decode(reply) {
-                    mouth.view.learn_token(self.user, response.token);
+                    ctx.view.learn_token(self.user, response.token);
                 }
             }
             // Auth may have been disabled, which invalidates all tokens, or the user may not exist.
             // A client that still needs a token requests a new login.
-            Some(Err(How::Failed)) => mouth.view.forget_token(self.user),
+            Some(Err(Outcome::Failed)) => ctx.view.forget_token(self.user),
             _ => {}
         }
     }
@@ -143,8 +143,8 @@ pub(crate) struct Auth {
 const SETUP_STEPS: usize = 7;
 
 impl Auth {
-    pub(crate) fn new(dice: Dice) -> Self {
-        Auth { caller: Caller::new(dice), step: 0, enabled: false, changes_left: 0 }
+    pub(crate) fn new(rng: Rng) -> Self {
+        Auth { caller: Caller::new(rng), step: 0, enabled: false, changes_left: 0 }
     }
 
     fn user(name: &str) -> Bytes {
@@ -162,7 +162,7 @@ impl Auth {
         encoded(&AuthRoleGrantPermissionRequest { name: "limited".into(), perm: Some(perm) })
     }
 
-    fn setup(&mut self, now: Micros, mouth: &mut Mouth<'_>) {
+    fn setup(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
         let role = |name: &str| encoded(&AuthRoleAddRequest { name: name.into() });
         let (path, request) = match self.step {
             0 => (method::auth::USER_ADD, Auth::user("root")),
@@ -175,11 +175,11 @@ impl Auth {
             5 => (method::auth::USER_ADD, Auth::user("limited")),
             _ => (method::auth::USER_GRANT_ROLE, Auth::grant_role("limited", "limited")),
         };
-        self.caller.ask(now, None, path, request, mouth);
+        self.caller.ask(now, None, path, request, ctx);
     }
 
-    fn change(&mut self, now: Micros, mouth: &mut Mouth<'_>) {
-        let (path, request) = match self.caller.dice.below(6) {
+    fn change(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
+        let (path, request) = match self.caller.rng.below(6) {
             0 => (
                 method::auth::USER_REVOKE_ROLE,
                 encoded(&AuthUserRevokeRoleRequest {
@@ -192,7 +192,7 @@ impl Auth {
             4 => (method::auth::ROLE_GRANT_PERMISSION, Auth::permission(Type::Write, "k/0", "k/5")),
             _ => (method::auth::USER_LIST, encoded(&AuthUserListRequest {})),
         };
-        self.caller.ask(now, None, path, request, mouth);
+        self.caller.ask(now, None, path, request, ctx);
     }
 }
 
@@ -201,42 +201,42 @@ impl Agent for Auth {
         self.caller.wake_us
     }
 
-    fn wake(&mut self, now: Micros, mouth: &mut Mouth<'_>) {
-        if self.caller.gave_up(now, "auth", mouth) {
+    fn wake(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
+        if self.caller.gave_up(now, "auth", ctx) {
             return;
         }
-        if mouth.view.phase == Phase::Last && !mouth.view.auth_to_undo {
+        if ctx.view.phase == Phase::Last && !ctx.view.auth_to_undo {
             self.caller.wake_us = None;
         } else if self.step < SETUP_STEPS {
-            self.setup(now, mouth);
-        } else if mouth.view.phase == Phase::Last || (self.enabled && self.changes_left == 0) {
+            self.setup(now, ctx);
+        } else if ctx.view.phase == Phase::Last || (self.enabled && self.changes_left == 0) {
             let request = encoded(&AuthDisableRequest {});
-            self.caller.ask(now, None, method::auth::AUTH_DISABLE, request, mouth);
+            self.caller.ask(now, None, method::auth::AUTH_DISABLE, request, ctx);
         } else if !self.enabled {
-            mouth.view.auth_to_undo = true;
+            ctx.view.auth_to_undo = true;
             let request = encoded(&AuthEnableRequest {});
-            self.caller.ask(now, None, method::auth::AUTH_ENABLE, request, mouth);
+            self.caller.ask(now, None, method::auth::AUTH_ENABLE, request, ctx);
         } else {
             self.changes_left -= 1;
-            self.change(now, mouth);
+            self.change(now, ctx);
         }
     }
 
-    fn hear(&mut self, now: Micros, call: u64, heard: Heard, mouth: &mut Mouth<'_>) {
-        let Some(result) = self.caller.answer(now, call, heard, "auth", mouth) else { return };
-        let disabling = mouth.view.phase == Phase::Last || (self.enabled && self.changes_left == 0);
+    fn hear(&mut self, now: Micros, call: u64, heard: CallEvent, ctx: &mut AgentContext<'_>) {
+        let Some(result) = self.caller.answer(now, call, heard, "auth", ctx) else { return };
+        let disabling = ctx.view.phase == Phase::Last || (self.enabled && self.changes_left == 0);
         if self.step < SETUP_STEPS {
             // A repeated step is refused, which also means that it is done.
-            self.step += usize::from(!matches!(result, Err(How::Unknown)));
+            self.step += usize::from(!matches!(result, Err(Outcome::Unknown)));
         } else if disabling && result.is_ok() {
             self.enabled = false;
-            mouth.view.auth_to_undo = false;
-            self.caller.wake_us = Some(now + self.caller.dice.within(1_000_000, 4_000_000));
+            ctx.view.auth_to_undo = false;
+            self.caller.wake_us = Some(now + self.caller.rng.within(1_000_000, 4_000_000));
         } else if !disabling && !self.enabled {
             self.enabled = result.is_ok();
-            self.changes_left = self.caller.dice.within(2, 12);
+            self.changes_left = self.caller.rng.within(2, 12);
         } else if self.enabled {
-            self.caller.wake_us = Some(now + self.caller.dice.within(100_000, 1_500_000));
+            self.caller.wake_us = Some(now + self.caller.rng.within(100_000, 1_500_000));
         }
     }
 }
@@ -257,8 +257,8 @@ enum Step {
 }
 
 impl Space {
-    pub(crate) fn new(dice: Dice) -> Self {
-        Space { caller: Caller::new(dice), steps: Vec::new() }
+    pub(crate) fn new(rng: Rng) -> Self {
+        Space { caller: Caller::new(rng), steps: Vec::new() }
     }
 }
 
@@ -267,24 +267,24 @@ impl Agent for Space {
         self.caller.wake_us
     }
 
-    fn wake(&mut self, now: Micros, mouth: &mut Mouth<'_>) {
-        if self.caller.gave_up(now, "make room", mouth) {
+    fn wake(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
+        if self.caller.gave_up(now, "make room", ctx) {
             return;
         }
         let Some(step) = self.steps.last() else {
-            if mouth.view.phase == Phase::Last && !mouth.view.alarms_to_undo {
+            if ctx.view.phase == Phase::Last && !ctx.view.alarms_to_undo {
                 self.caller.wake_us = Some(now + LOOK_US);
                 return;
             }
-            let defragment = mouth.view.endpoints.iter().cloned().map(Step::Defragment);
+            let defragment = ctx.view.endpoints.iter().cloned().map(Step::Defragment);
             self.steps = vec![Step::List];
             self.steps.extend(defragment);
             self.steps.push(Step::Compact);
-            if mouth.view.phase == Phase::Last {
+            if ctx.view.phase == Phase::Last {
                 self.steps.push(Step::DeleteAll);
             }
-            let most_us = if mouth.view.phase == Phase::Last { 100_000 } else { 4_000_000 };
-            self.caller.wake_us = Some(now + self.caller.dice.within(50_000, most_us));
+            let most_us = if ctx.view.phase == Phase::Last { 100_000 } else { 4_000_000 };
+            self.caller.wake_us = Some(now + self.caller.rng.within(50_000, most_us));
             return;
         };
         match step {
@@ -292,33 +292,33 @@ impl Agent for Space {
                 // Everything except `a/`, because deleting a lock's key would release the lock.
                 let (key, range_end) = (Bytes::from_static(b"b"), vec![0].into());
                 let request = DeleteRangeRequest { key, range_end, prev_kv: false };
-                self.caller.ask(now, None, method::kv::DELETE_RANGE, encoded(&request), mouth);
+                self.caller.ask(now, None, method::kv::DELETE_RANGE, encoded(&request), ctx);
             }
             Step::Compact => {
-                let revision = mouth.view.revision;
+                let revision = ctx.view.revision;
                 let request = encoded(&CompactionRequest { revision, physical: true });
-                self.caller.ask(now, None, method::kv::COMPACT, request, mouth);
+                self.caller.ask(now, None, method::kv::COMPACT, request, ctx);
             }
             Step::Defragment(address) => {
                 let request = encoded(&DefragmentRequest {});
                 let address = Some(address.clone());
-                self.caller.ask(now, address, method::maintenance::DEFRAGMENT, request, mouth);
+                self.caller.ask(now, address, method::maintenance::DEFRAGMENT, request, ctx);
             }
             Step::List => {
                 let request = encoded(&alarm(AlarmAction::Get, 0));
-                self.caller.ask(now, None, method::maintenance::ALARM, request, mouth);
+                self.caller.ask(now, None, method::maintenance::ALARM, request, ctx);
             }
             Step::Disarm(member) => {
                 let request = encoded(&alarm(AlarmAction::Deactivate, *member));
-                self.caller.ask(now, None, method::maintenance::ALARM, request, mouth);
+                self.caller.ask(now, None, method::maintenance::ALARM, request, ctx);
             }
         }
     }
 
-    fn hear(&mut self, now: Micros, call: u64, heard: Heard, mouth: &mut Mouth<'_>) {
-        let Some(result) = self.caller.answer(now, call, heard, "make room", mouth) else { return };
+    fn hear(&mut self, now: Micros, call: u64, heard: CallEvent, ctx: &mut AgentContext<'_>) {
+        let Some(result) = self.caller.answer(now, call, heard, "make room", ctx) else { return };
         if let Ok(reply) = &result {
-            mouth.view.learn_revision(reply);
+            ctx.view.learn_revision(reply);
         }
         let step = self.steps.pop();
         let (Some(Step::List), Ok(reply)) = (&step, &result) else {
@@ -329,12 +329,12 @@ impl Agent for Space {
         };
         let Ok(response) = AlarmResponse::decode(reply.clone()) else { return };
         if !response.alarms.is_empty() {
-            mouth.view.count("alarm seen", How::Done);
+            ctx.view.count("alarm seen", Outcome::Done);
         }
         let raised = response.alarms.iter().map(|alarm| Step::Disarm(alarm.member_id));
         self.steps.extend(raised);
         if self.steps.is_empty() {
-            mouth.view.alarms_to_undo = false;
+            ctx.view.alarms_to_undo = false;
             self.caller.wake_us = Some(now + 1_000_000);
         }
     }

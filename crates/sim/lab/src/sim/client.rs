@@ -4,11 +4,11 @@ use bytes::Bytes;
 use prost::Message;
 use proto::etcdserverpb::LeaseGrantResponse;
 
-use super::dice::Dice;
-use super::host::{Agent, Heard};
+use super::host::{Agent, CallEvent};
 use super::ops::Kind;
+use super::rng::Rng;
 use super::swarm::Mix;
-use super::view::{How, Mouth, Phase, User};
+use super::view::{AgentContext, Outcome, Phase, User};
 use crate::Micros;
 
 /// Pause after something went wrong.
@@ -21,7 +21,7 @@ enum State {
 }
 
 pub(crate) struct Client {
-    dice: Dice,
+    rng: Rng,
     user: User,
     weights: Vec<u64>,
     pause_us: Micros,
@@ -31,11 +31,11 @@ pub(crate) struct Client {
 }
 
 impl Client {
-    pub(crate) fn new(mut dice: Dice, mix: &Mix) -> Self {
-        let user = if dice.percent(60) { User::Root } else { User::Limited };
-        let until_us = dice.within(100_000, 2_000_000);
+    pub(crate) fn new(mut rng: Rng, mix: &Mix) -> Self {
+        let user = if rng.percent(60) { User::Root } else { User::Limited };
+        let until_us = rng.within(100_000, 2_000_000);
         Client {
-            dice,
+            rng,
             user,
             weights: mix.weights.clone(),
             pause_us: mix.pause_us,
@@ -44,36 +44,36 @@ impl Client {
         }
     }
 
-    fn ask(&mut self, now: Micros, mouth: &mut Mouth<'_>) {
-        let Some(kind) = self.dice.weighted(&self.weights).map(|at| Kind::ALL[at]) else {
+    fn ask(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
+        let Some(kind) = self.rng.weighted(&self.weights).map(|at| Kind::ALL[at]) else {
             return;
         };
-        let (method, request) = kind.request(&mut self.dice, mouth.view);
-        let elsewhere = self.dice.percent(20);
+        let (method, request) = kind.request(&mut self.rng, ctx.view);
+        let elsewhere = self.rng.percent(20);
         let address = match &self.home {
             Some(home) if !elsewhere => home.clone(),
-            _ => mouth.view.some_endpoint(&mut self.dice),
+            _ => ctx.view.some_endpoint(&mut self.rng),
         };
         self.home.get_or_insert(address.clone());
-        let call = mouth.call(address, self.user, method, request);
-        let patience_us = self.dice.pick(&[500_000, 2_000_000, 9_000_000]);
-        self.state = State::Waiting { call, kind, deadline_us: now + patience_us };
+        let call = ctx.call(address, self.user, method, request);
+        let timeout_us = self.rng.pick(&[500_000, 2_000_000, 9_000_000]);
+        self.state = State::Waiting { call, kind, deadline_us: now + timeout_us };
     }
 
     fn pause(&mut self, now: Micros, least_us: Micros) {
-        let until_us = now + least_us + self.dice.below(self.pause_us);
+        let until_us = now + least_us + self.rng.below(self.pause_us);
         self.state = State::Idle { until_us };
     }
 
-    fn learn(&mut self, kind: Kind, reply: &Bytes, mouth: &mut Mouth<'_>) {
-        mouth.view.learn_revision(reply);
+    fn learn(&mut self, kind: Kind, reply: &Bytes, ctx: &mut AgentContext<'_>) {
+        ctx.view.learn_revision(reply);
         match kind {
             Kind::LeaseGrant => {
                 if let Ok(response) = LeaseGrantResponse::decode(reply.clone()) {
-                    mouth.view.learn_lease(response.id);
+                    ctx.view.learn_lease(response.id);
                 }
             }
-            Kind::MemberList => mouth.view.learn_members(reply),
+            Kind::MemberList => ctx.view.learn_members(reply),
             _ => {}
         }
     }
@@ -88,13 +88,13 @@ impl Agent for Client {
         }
     }
 
-    fn wake(&mut self, now: Micros, mouth: &mut Mouth<'_>) {
+    fn wake(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
         match self.state {
-            State::Idle { .. } if mouth.view.phase != Phase::Load => self.state = State::Over,
-            State::Idle { .. } => self.ask(now, mouth),
+            State::Idle { .. } if ctx.view.phase != Phase::Load => self.state = State::Over,
+            State::Idle { .. } => self.ask(now, ctx),
             State::Waiting { call, kind, .. } => {
-                mouth.cancel(call);
-                mouth.view.count(kind.name(), How::Unknown);
+                ctx.cancel(call);
+                ctx.view.count(kind.name(), Outcome::Unknown);
                 self.home = None;
                 self.pause(now, 0);
             }
@@ -102,30 +102,30 @@ impl Agent for Client {
         }
     }
 
-    fn hear(&mut self, now: Micros, call: u64, heard: Heard, mouth: &mut Mouth<'_>) {
+    fn hear(&mut self, now: Micros, call: u64, heard: CallEvent, ctx: &mut AgentContext<'_>) {
         let State::Waiting { call: waiting, kind, .. } = self.state else { return };
         if waiting != call {
             return;
         }
         let (how, least_us) = match heard {
-            Heard::Reply(Ok(reply)) => {
-                self.learn(kind, &reply, mouth);
-                (How::Done, 0)
+            CallEvent::Reply(Ok(reply)) => {
+                self.learn(kind, &reply, ctx);
+                (Outcome::Done, 0)
             }
-            Heard::Reply(Err(status)) => {
-                mouth.view.learn_failure(kind.name(), self.user, &status);
-                (How::Failed, 20_000)
+            CallEvent::Reply(Err(status)) => {
+                ctx.view.learn_failure(kind.name(), self.user, &status);
+                (Outcome::Failed, 20_000)
             }
-            Heard::Refused => {
+            CallEvent::Refused => {
                 self.home = None;
-                (How::Failed, BACK_OFF_US)
+                (Outcome::Failed, BACK_OFF_US)
             }
-            Heard::Lost | Heard::Message(_) => {
+            CallEvent::Lost | CallEvent::Message(_) => {
                 self.home = None;
-                (How::Unknown, BACK_OFF_US)
+                (Outcome::Unknown, BACK_OFF_US)
             }
         };
-        mouth.view.count(kind.name(), how);
+        ctx.view.count(kind.name(), how);
         self.pause(now, least_us);
     }
 }

@@ -16,16 +16,16 @@ use proto::v3electionpb::{
 };
 use proto::v3lockpb::{LockRequest, LockResponse, UnlockRequest};
 
-use super::dice::Dice;
-use super::host::{Agent, Heard};
+use super::host::{Agent, CallEvent};
 use super::ops::encoded;
-use super::view::{How, Mouth, Phase, User};
+use super::rng::Rng;
+use super::view::{AgentContext, Outcome, Phase, User};
 use crate::Micros;
 
 /// The load never writes here, as its ranges start at `k/`.
 const LOCK: &[u8] = b"a/lock";
 const ELECTION: &[u8] = b"a/election";
-const PATIENCE_US: Micros = 8_000_000;
+const TIMEOUT_US: Micros = 8_000_000;
 const BACK_OFF_US: Micros = 200_000;
 
 /// The interval in which a client relied on a lock or leadership.
@@ -75,7 +75,7 @@ enum State {
 }
 
 pub(crate) struct Contender {
-    dice: Dice,
+    rng: Rng,
     name: &'static [u8],
     state: State,
     call: Option<u64>,
@@ -90,11 +90,11 @@ pub(crate) struct Contender {
 }
 
 impl Contender {
-    pub(crate) fn new(mut dice: Dice) -> Self {
-        let wake_us = Some(dice.within(500_000, 4_000_000));
-        let name = dice.pick(&[LOCK, ELECTION]);
+    pub(crate) fn new(mut rng: Rng) -> Self {
+        let wake_us = Some(rng.within(500_000, 4_000_000));
+        let name = rng.pick(&[LOCK, ELECTION]);
         Contender {
-            dice,
+            rng,
             name,
             state: State::Idle,
             call: None,
@@ -110,41 +110,47 @@ impl Contender {
         self.name == LOCK
     }
 
-    fn ask(&mut self, now: Micros, state: State, request: (&str, Bytes), mouth: &mut Mouth<'_>) {
+    fn ask(
+        &mut self,
+        now: Micros,
+        state: State,
+        request: (&str, Bytes),
+        ctx: &mut AgentContext<'_>,
+    ) {
         let (method, request) = request;
-        let address = mouth.view.some_endpoint(&mut self.dice);
+        let address = ctx.view.some_endpoint(&mut self.rng);
         self.state = state;
-        self.call = Some(mouth.call(address, User::Root, method, request));
-        self.wake_us = Some(now + PATIENCE_US);
+        self.call = Some(ctx.call(address, User::Root, method, request));
+        self.wake_us = Some(now + TIMEOUT_US);
     }
 
-    fn grant(&mut self, now: Micros, mouth: &mut Mouth<'_>) {
-        let ttl_s = self.dice.within(2, 6);
+    fn grant(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
+        let ttl_s = self.rng.within(2, 6);
         self.lease_until_us = now + ttl_s * 1_000_000;
         let request = encoded(&LeaseGrantRequest { ttl: ttl_s as i64, id: 0 });
-        self.ask(now, State::Granting, (method::lease::LEASE_GRANT, request), mouth);
+        self.ask(now, State::Granting, (method::lease::LEASE_GRANT, request), ctx);
     }
 
-    fn queue(&mut self, now: Micros, mouth: &mut Mouth<'_>) {
+    fn queue(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
         let (name, lease) = (Bytes::from_static(self.name), self.lease);
         let request = if self.is_lock() {
             (method::lock::LOCK, encoded(&LockRequest { name, lease }))
         } else {
-            let value = mouth.view.fresh_value();
+            let value = ctx.view.fresh_value();
             (method::election::CAMPAIGN, encoded(&CampaignRequest { name, lease, value }))
         };
-        self.ask(now, State::Queueing, request, mouth);
+        self.ask(now, State::Queueing, request, ctx);
     }
 
-    fn won(&mut self, now: Micros, reply: Bytes, mouth: &mut Mouth<'_>) {
+    fn won(&mut self, now: Micros, reply: Bytes, ctx: &mut AgentContext<'_>) {
         self.leader = if self.is_lock() {
             let key = LockResponse::decode(reply).unwrap_or_default().key;
             LeaderKey { key, ..LeaderKey::default() }
         } else {
             CampaignResponse::decode(reply).unwrap_or_default().leader.unwrap_or_default()
         };
-        self.hold = mouth.view.holds.len();
-        mouth.view.holds.push(Hold {
+        self.hold = ctx.view.holds.len();
+        ctx.view.holds.push(Hold {
             name: self.name,
             key: self.leader.key.clone(),
             from_us: now,
@@ -156,21 +162,21 @@ impl Contender {
     /// Holds on, for a moment or for longer than the lease lives.
     fn keep(&mut self, now: Micros) {
         self.state = State::Holding;
-        let longest_us = self.dice.pick(&[100_000, 1_000_000, 7_000_000]);
-        self.wake_us = Some(now + self.dice.below(longest_us));
+        let longest_us = self.rng.pick(&[100_000, 1_000_000, 7_000_000]);
+        self.wake_us = Some(now + self.rng.below(longest_us));
     }
 
-    fn use_or_release(&mut self, now: Micros, mouth: &mut Mouth<'_>) {
+    fn use_or_release(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
         let leader = Some(self.leader.clone());
-        if !self.is_lock() && mouth.view.phase == Phase::Load && self.dice.percent(60) {
-            if self.dice.percent(50) {
+        if !self.is_lock() && ctx.view.phase == Phase::Load && self.rng.percent(60) {
+            if self.rng.percent(50) {
                 let request = encoded(&LeaderRequest { name: Bytes::from_static(self.name) });
-                return self.ask(now, State::Asking, (method::election::LEADER, request), mouth);
+                return self.ask(now, State::Asking, (method::election::LEADER, request), ctx);
             }
-            let request = encoded(&ProclaimRequest { leader, value: mouth.view.fresh_value() });
-            return self.ask(now, State::Proclaiming, (method::election::PROCLAIM, request), mouth);
+            let request = encoded(&ProclaimRequest { leader, value: ctx.view.fresh_value() });
+            return self.ask(now, State::Proclaiming, (method::election::PROCLAIM, request), ctx);
         }
-        let hold = &mut mouth.view.holds[self.hold];
+        let hold = &mut ctx.view.holds[self.hold];
         hold.until_us = hold.until_us.min(now);
         let request = if self.is_lock() {
             let key = self.leader.key.clone();
@@ -178,14 +184,14 @@ impl Contender {
         } else {
             (method::election::RESIGN, encoded(&ResignRequest { leader }))
         };
-        self.ask(now, State::Releasing, request, mouth);
+        self.ask(now, State::Releasing, request, ctx);
     }
 
     /// Checks that there is no other leader during its hold.
-    fn learn_leader(&self, now: Micros, reply: Bytes, mouth: &mut Mouth<'_>) {
+    fn learn_leader(&self, now: Micros, reply: Bytes, ctx: &mut AgentContext<'_>) {
         let kv = LeaderResponse::decode(reply).unwrap_or_default().kv.unwrap_or_default();
         if now < self.lease_until_us && kv.key != self.leader.key {
-            mouth.view.violations.push(format!(
+            ctx.view.violations.push(format!(
                 "mutual exclusion: {} leads until {} us, and at {now} us {} was said to",
                 self.leader.key.escape_ascii(),
                 self.lease_until_us,
@@ -196,7 +202,7 @@ impl Contender {
 
     fn rest(&mut self, now: Micros) {
         self.state = State::Idle;
-        self.wake_us = Some(now + BACK_OFF_US + self.dice.below(2_000_000));
+        self.wake_us = Some(now + BACK_OFF_US + self.rng.below(2_000_000));
     }
 
     /// A failed query or proclamation does not affect the hold. Any other failure starts over.
@@ -225,46 +231,46 @@ impl Agent for Contender {
         self.wake_us
     }
 
-    fn wake(&mut self, now: Micros, mouth: &mut Mouth<'_>) {
+    fn wake(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
         match (self.state, self.call.take()) {
             (_, Some(call)) => {
-                mouth.cancel(call);
-                mouth.view.count(self.kind(), How::Unknown);
+                ctx.cancel(call);
+                ctx.view.count(self.kind(), Outcome::Unknown);
                 self.failed(now);
             }
-            (State::Holding, None) => self.use_or_release(now, mouth),
-            (_, None) if mouth.view.phase == Phase::Last => self.wake_us = None,
-            (_, None) => self.grant(now, mouth),
+            (State::Holding, None) => self.use_or_release(now, ctx),
+            (_, None) if ctx.view.phase == Phase::Last => self.wake_us = None,
+            (_, None) => self.grant(now, ctx),
         }
     }
 
-    fn hear(&mut self, now: Micros, call: u64, heard: Heard, mouth: &mut Mouth<'_>) {
+    fn hear(&mut self, now: Micros, call: u64, heard: CallEvent, ctx: &mut AgentContext<'_>) {
         if self.call.take_if(|open| *open == call).is_none() {
             return;
         }
         let kind = self.kind();
         let reply = match heard {
-            Heard::Reply(Ok(reply)) => reply,
-            Heard::Reply(Err(status)) => {
-                mouth.view.count(kind, How::Failed);
-                mouth.view.learn_failure(kind, User::Root, &status);
+            CallEvent::Reply(Ok(reply)) => reply,
+            CallEvent::Reply(Err(status)) => {
+                ctx.view.count(kind, Outcome::Failed);
+                ctx.view.learn_failure(kind, User::Root, &status);
                 return self.failed(now);
             }
-            Heard::Refused | Heard::Lost | Heard::Message(_) => {
-                mouth.view.count(kind, How::Unknown);
+            CallEvent::Refused | CallEvent::Lost | CallEvent::Message(_) => {
+                ctx.view.count(kind, Outcome::Unknown);
                 return self.failed(now);
             }
         };
-        mouth.view.count(kind, How::Done);
-        mouth.view.learn_revision(&reply);
+        ctx.view.count(kind, Outcome::Done);
+        ctx.view.learn_revision(&reply);
         match self.state {
             State::Granting => {
                 self.lease = LeaseGrantResponse::decode(reply).unwrap_or_default().id;
-                self.queue(now, mouth);
+                self.queue(now, ctx);
             }
-            State::Queueing => self.won(now, reply, mouth),
+            State::Queueing => self.won(now, reply, ctx),
             State::Asking => {
-                self.learn_leader(now, reply, mouth);
+                self.learn_leader(now, reply, ctx);
                 self.keep(now);
             }
             State::Proclaiming => self.keep(now),

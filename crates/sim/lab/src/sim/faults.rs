@@ -4,8 +4,8 @@
 use frame::{Action, DiskFault, Kind};
 
 use super::SimOptions;
-use super::dice::Dice;
 use super::operator::Task;
+use super::rng::Rng;
 use super::swarm::Swarm;
 use crate::Micros;
 
@@ -56,25 +56,25 @@ pub(crate) fn draw(options: SimOptions, swarm: &Swarm) -> (u32, Vec<Fault>) {
     if options.upgrades && !options.machines {
         schedule_upgrades(options, members, &mut plan);
     }
-    let mut dice = Dice::of_faults(options.seed, 2);
+    let mut rng = Rng::of_faults(options.seed, 2);
     let mut faults = 0;
     let kinds: Vec<u64> = [3, 1, 1, 1, 2, 1, 1, 1, 1, 2]
         .into_iter()
-        .map(|weight| if dice.percent(75) { weight } else { 0 })
+        .map(|weight| if rng.percent(75) { weight } else { 0 })
         .collect();
     // Membership changes require all members to have been connected for five seconds.
     let calm_us = match swarm.mix.operator {
-        Task::Change | Task::Replace => dice.pick(&[3_000_000, 10_000_000, 20_000_000]),
-        Task::Ask => dice.pick(&[1_000_000, 3_000_000, 8_000_000]),
+        Task::Change | Task::Replace => rng.pick(&[3_000_000, 10_000_000, 20_000_000]),
+        Task::Ask => rng.pick(&[1_000_000, 3_000_000, 8_000_000]),
     };
-    let mut time = 500_000 + dice.below(calm_us);
+    let mut time = 500_000 + rng.below(calm_us);
     while time < options.duration_us {
-        let name = format!("m{}", 1 + dice.below(u64::from(members)));
-        let cure_us = time + 50_000 + dice.below(4_000_000);
+        let name = format!("m{}", 1 + rng.below(u64::from(members)));
+        let cure_us = time + 50_000 + rng.below(4_000_000);
         let act = |kind, member: &str| Action::Member { kind, member: member.to_string() };
-        match dice.weighted(&kinds) {
+        match rng.weighted(&kinds) {
             Some(0) => {
-                let victim = if dice.below(2) == 0 { "leader".to_string() } else { name };
+                let victim = if rng.below(2) == 0 { "leader".to_string() } else { name };
                 plan.schedule(time, act(Kind::Kill, &victim));
                 for number in 1..=members {
                     plan.schedule(cure_us, act(Kind::Start, &format!("m{number}")));
@@ -96,7 +96,7 @@ pub(crate) fn draw(options: SimOptions, swarm: &Swarm) -> (u32, Vec<Fault>) {
             }
             Some(4) if members > 1 => {
                 let all: Vec<u32> = (1..=members).collect();
-                plan.schedule(time, Action::Cut { groups: two_sides(&mut dice, all) });
+                plan.schedule(time, Action::Cut { groups: two_sides(&mut rng, all) });
                 plan.schedule(cure_us, Action::Heal);
             }
             // Kill all members at once. Synced data must survive.
@@ -107,12 +107,12 @@ pub(crate) fn draw(options: SimOptions, swarm: &Swarm) -> (u32, Vec<Fault>) {
                 }
             }
             Some(6) => {
-                let latency_ms = 20 + dice.below(400) as u32;
+                let latency_ms = 20 + rng.below(400) as u32;
                 plan.schedule(time, disk(&name, DiskFault::Slow { latency_ms }));
                 plan.schedule(cure_us, disk(&name, DiskFault::Heal));
             }
             Some(7) => {
-                let room_bytes = dice.below(20_000);
+                let room_bytes = rng.below(20_000);
                 plan.schedule(time, disk(&name, DiskFault::Full { room_bytes }));
                 plan.schedule(cure_us, disk(&name, DiskFault::Heal));
                 plan.schedule(cure_us + 1, act(Kind::Start, &name));
@@ -122,7 +122,7 @@ pub(crate) fn draw(options: SimOptions, swarm: &Swarm) -> (u32, Vec<Fault>) {
                 // repaired.
                 plan.schedule(time, act(Kind::Stop, &name));
                 let rot_us = time + ROT_AFTER_US;
-                for _ in 0..dice.within(1, 3) {
+                for _ in 0..rng.within(1, 3) {
                     plan.schedule(rot_us, disk(&name, DiskFault::Rot { bit: None }));
                 }
                 let start_us = cure_us.max(rot_us + 1);
@@ -133,20 +133,20 @@ pub(crate) fn draw(options: SimOptions, swarm: &Swarm) -> (u32, Vec<Fault>) {
             // One member bridges two partitioned sides, and both want its vote.
             Some(9) if members > 2 => {
                 let others = (1..=members).filter(|n| format!("m{n}") != name).collect();
-                plan.schedule(time, Action::Cut { groups: two_sides(&mut dice, others) });
+                plan.schedule(time, Action::Cut { groups: two_sides(&mut rng, others) });
                 plan.schedule(cure_us + 5_000_000, Action::Heal);
-                if dice.percent(70) {
+                if rng.percent(70) {
                     plan.schedule(time, act(Kind::Kill, &name));
-                    plan.schedule(time + dice.below(3_000_000), act(Kind::Start, &name));
+                    plan.schedule(time + rng.below(3_000_000), act(Kind::Start, &name));
                 }
             }
             _ => {
-                time += 100_000 + dice.below(calm_us);
+                time += 100_000 + rng.below(calm_us);
                 continue;
             }
         }
         faults += 1;
-        time += 300_000 + dice.below(calm_us);
+        time += 300_000 + rng.below(calm_us);
     }
     (faults, plan.0)
 }
@@ -156,11 +156,11 @@ fn disk(member: &str, fault: DiskFault) -> Action {
 }
 
 /// Splits at least two members at random into two non-empty sides.
-fn two_sides(dice: &mut Dice, mut members: Vec<u32>) -> Vec<Vec<String>> {
-    let mut take = || members.swap_remove(dice.below(members.len() as u64) as usize);
+fn two_sides(rng: &mut Rng, mut members: Vec<u32>) -> Vec<Vec<String>> {
+    let mut take = || members.swap_remove(rng.below(members.len() as u64) as usize);
     let mut sides = vec![vec![format!("m{}", take())], vec![format!("m{}", take())]];
     for number in members {
-        sides[dice.below(2) as usize].push(format!("m{number}"));
+        sides[rng.below(2) as usize].push(format!("m{number}"));
     }
     sides
 }

@@ -6,17 +6,17 @@ use bytes::Bytes;
 use cluster::{Actor, HostInput, HostOutput};
 use proto::Status;
 
-use super::dice::Dice;
+use super::rng::Rng;
 use super::swarm::Mix;
-use super::view::{Mouth, Phase, View};
-use super::{admin, client, contender, last, lease_holder, operator, v2, watcher};
+use super::view::{AgentContext, Phase, View};
+use super::{admin, client, contender, lease_holder, liveness, operator, v2, watcher};
 use crate::Micros;
 use crate::clients::ClientReport;
 use crate::clients::SimulatedClients;
 
 /// An event on a call or stream.
 #[derive(Clone, Debug)]
-pub(crate) enum Heard {
+pub(crate) enum CallEvent {
     Reply(Result<Bytes, Status>),
     Message(Bytes),
     /// The request did not reach a server.
@@ -30,8 +30,8 @@ pub(crate) trait Agent {
     /// When it wants to be woken next.
     fn next_wake(&self) -> Option<Micros>;
     /// That time has come.
-    fn wake(&mut self, now: Micros, mouth: &mut Mouth<'_>);
-    fn hear(&mut self, now: Micros, call: u64, heard: Heard, mouth: &mut Mouth<'_>);
+    fn wake(&mut self, now: Micros, ctx: &mut AgentContext<'_>);
+    fn hear(&mut self, now: Micros, call: u64, heard: CallEvent, ctx: &mut AgentContext<'_>);
     /// The result that it still awaits at the end of a run, if any.
     fn missing(&self, _: &View) -> Option<String> {
         None
@@ -51,35 +51,35 @@ impl Clients {
     pub(crate) fn new(seed: u64, mix: &Mix, endpoints: Vec<String>) -> Self {
         let mut agents: Vec<Box<dyn Agent>> = Vec::new();
         let mut who = 0;
-        let mut dice = || {
+        let mut rng = || {
             who += 1;
-            Dice::of_client(seed, who)
+            Rng::of_client(seed, who)
         };
         let members = endpoints.len();
         for _ in 0..mix.clients {
-            agents.push(Box::new(client::Client::new(dice(), mix)));
+            agents.push(Box::new(client::Client::new(rng(), mix)));
         }
         for number in 0..mix.lease_holders {
-            agents.push(Box::new(lease_holder::LeaseHolder::new(dice(), number)));
+            agents.push(Box::new(lease_holder::LeaseHolder::new(rng(), number)));
         }
-        agents.push(Box::new(watcher::Watcher::of_everything(dice())));
+        agents.push(Box::new(watcher::Watcher::of_everything(rng())));
         for _ in 0..mix.watchers {
-            agents.push(Box::new(watcher::Watcher::new(dice())));
+            agents.push(Box::new(watcher::Watcher::new(rng())));
         }
-        agents.push(Box::new(operator::Operator::new(dice(), members, mix.operator)));
-        agents.push(Box::new(admin::Login::new(dice())));
+        agents.push(Box::new(operator::Operator::new(rng(), members, mix.operator)));
+        agents.push(Box::new(admin::Login::new(rng())));
         if mix.auth {
-            agents.push(Box::new(admin::Auth::new(dice())));
+            agents.push(Box::new(admin::Auth::new(rng())));
         }
         if mix.quota {
-            agents.push(Box::new(admin::Space::new(dice())));
+            agents.push(Box::new(admin::Space::new(rng())));
         }
-        agents.push(Box::new(last::LastRound::new(dice())));
+        agents.push(Box::new(liveness::LastRound::new(rng())));
         for _ in 0..mix.contenders {
-            agents.push(Box::new(contender::Contender::new(dice())));
+            agents.push(Box::new(contender::Contender::new(rng())));
         }
         for _ in 0..mix.v2_clients {
-            agents.push(Box::new(v2::V2Client::new(dice(), mix.pause_us)));
+            agents.push(Box::new(v2::V2Client::new(rng(), mix.pause_us)));
         }
         Clients {
             view: View::new(endpoints, mix),
@@ -96,16 +96,16 @@ impl Clients {
         &mut self,
         at: usize,
         out: &mut Vec<HostOutput>,
-        act: impl FnOnce(&mut dyn Agent, &mut Mouth<'_>),
+        act: impl FnOnce(&mut dyn Agent, &mut AgentContext<'_>),
     ) {
-        let mut mouth = Mouth {
+        let mut ctx = AgentContext {
             view: &mut self.view,
             out,
             owners: &mut self.owners,
             last_call: &mut self.last_call,
             agent: at,
         };
-        act(self.agents[at].as_mut(), &mut mouth);
+        act(self.agents[at].as_mut(), &mut ctx);
     }
 }
 
@@ -117,21 +117,21 @@ impl Actor for Clients {
         let mut out = Vec::new();
         for input in inputs {
             let (call, heard) = match input {
-                HostInput::Reply { call, result } => (call, Heard::Reply(result)),
-                HostInput::Message { call, message } => (call, Heard::Message(message)),
-                HostInput::Refused { call } => (call, Heard::Refused),
-                HostInput::ConnectionLost { call } => (call, Heard::Lost),
+                HostInput::Reply { call, result } => (call, CallEvent::Reply(result)),
+                HostInput::Message { call, message } => (call, CallEvent::Message(message)),
+                HostInput::Refused { call } => (call, CallEvent::Refused),
+                HostInput::ConnectionLost { call } => (call, CallEvent::Lost),
                 _ => continue,
             };
             let Some(at) = self.owners.get(&call).copied() else { continue };
-            if !matches!(heard, Heard::Message(_)) {
+            if !matches!(heard, CallEvent::Message(_)) {
                 self.owners.remove(&call);
             }
-            self.with(at, &mut out, |agent, mouth| agent.hear(now, call, heard, mouth));
+            self.with(at, &mut out, |agent, ctx| agent.hear(now, call, heard, ctx));
         }
         for at in 0..self.agents.len() {
             if self.agents[at].next_wake().is_some_and(|wake| wake <= now) {
-                self.with(at, &mut out, |agent, mouth| agent.wake(now, mouth));
+                self.with(at, &mut out, |agent, ctx| agent.wake(now, ctx));
             }
         }
         // An agent that is late is woken with the next turn, never in the past.

@@ -9,13 +9,13 @@ use proto::etcdserverpb::{
 };
 use proto::method;
 
-use super::dice::Dice;
-use super::host::{Agent, Heard};
+use super::host::{Agent, CallEvent};
 use super::ops::encoded;
-use super::view::{How, Mouth, Phase, User};
+use super::rng::Rng;
+use super::view::{AgentContext, Outcome, Phase, User};
 use crate::Micros;
 
-const PATIENCE_US: Micros = 8_000_000;
+const TIMEOUT_US: Micros = 8_000_000;
 const BACK_OFF_US: Micros = 200_000;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -29,7 +29,7 @@ enum State {
 }
 
 pub(crate) struct LeaseHolder {
-    dice: Dice,
+    rng: Rng,
     number: u64,
     state: State,
     wake_us: Option<Micros>,
@@ -39,10 +39,10 @@ pub(crate) struct LeaseHolder {
 }
 
 impl LeaseHolder {
-    pub(crate) fn new(mut dice: Dice, number: u64) -> Self {
-        let wake_us = Some(dice.within(500_000, 4_000_000));
+    pub(crate) fn new(mut rng: Rng, number: u64) -> Self {
+        let wake_us = Some(rng.within(500_000, 4_000_000));
         LeaseHolder {
-            dice,
+            rng,
             number,
             state: State::Idle,
             wake_us,
@@ -52,51 +52,57 @@ impl LeaseHolder {
         }
     }
 
-    fn call(&mut self, now: Micros, method: &str, request: Bytes, mouth: &mut Mouth<'_>) -> u64 {
-        self.wake_us = Some(now + PATIENCE_US);
-        let address = mouth.view.some_endpoint(&mut self.dice);
-        mouth.call(address, User::Root, method, request)
+    fn call(
+        &mut self,
+        now: Micros,
+        method: &str,
+        request: Bytes,
+        ctx: &mut AgentContext<'_>,
+    ) -> u64 {
+        self.wake_us = Some(now + TIMEOUT_US);
+        let address = ctx.view.some_endpoint(&mut self.rng);
+        ctx.call(address, User::Root, method, request)
     }
 
-    fn grant(&mut self, now: Micros, mouth: &mut Mouth<'_>) {
-        self.ttl_s = self.dice.within(2, 6);
+    fn grant(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
+        self.ttl_s = self.rng.within(2, 6);
         let request = LeaseGrantRequest { ttl: self.ttl_s as i64, id: 0 };
-        let call = self.call(now, method::lease::LEASE_GRANT, encoded(&request), mouth);
+        let call = self.call(now, method::lease::LEASE_GRANT, encoded(&request), ctx);
         self.state = State::Granting(call);
     }
 
-    fn put(&mut self, now: Micros, mouth: &mut Mouth<'_>) {
+    fn put(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
         let request = PutRequest {
             key: format!("k/lease-{}", self.number).into(),
-            value: mouth.view.fresh_value(),
+            value: ctx.view.fresh_value(),
             lease: self.lease,
             ..PutRequest::default()
         };
-        let call = self.call(now, method::kv::PUT, encoded(&request), mouth);
+        let call = self.call(now, method::kv::PUT, encoded(&request), ctx);
         self.state = State::Putting(call);
     }
 
-    fn renew(&mut self, now: Micros, stream: Option<u64>, mouth: &mut Mouth<'_>) {
+    fn renew(&mut self, now: Micros, stream: Option<u64>, ctx: &mut AgentContext<'_>) {
         if self.renewals_left == 0 {
-            return self.let_go(now, stream, mouth);
+            return self.let_go(now, stream, ctx);
         }
         self.renewals_left -= 1;
         let stream = stream.unwrap_or_else(|| {
-            let address = mouth.view.some_endpoint(&mut self.dice);
-            mouth.open(address, User::Root, method::lease::LEASE_KEEP_ALIVE)
+            let address = ctx.view.some_endpoint(&mut self.rng);
+            ctx.open(address, User::Root, method::lease::LEASE_KEEP_ALIVE)
         });
-        mouth.send(stream, &LeaseKeepAliveRequest { id: self.lease });
+        ctx.send(stream, &LeaseKeepAliveRequest { id: self.lease });
         self.state = State::Renewing(Some(stream));
         self.wake_us = Some(now + self.ttl_s * 1_000_000 / 3);
     }
 
-    fn let_go(&mut self, now: Micros, stream: Option<u64>, mouth: &mut Mouth<'_>) {
+    fn let_go(&mut self, now: Micros, stream: Option<u64>, ctx: &mut AgentContext<'_>) {
         if let Some(stream) = stream {
-            mouth.cancel(stream);
+            ctx.cancel(stream);
         }
-        if self.dice.percent(40) {
+        if self.rng.percent(40) {
             let request = LeaseRevokeRequest { id: self.lease };
-            let call = self.call(now, method::lease::LEASE_REVOKE, encoded(&request), mouth);
+            let call = self.call(now, method::lease::LEASE_REVOKE, encoded(&request), ctx);
             self.state = State::Revoking(call);
         } else {
             self.rest(now);
@@ -105,15 +111,15 @@ impl LeaseHolder {
 
     fn rest(&mut self, now: Micros) {
         self.state = State::Idle;
-        self.wake_us = Some(now + BACK_OFF_US + self.dice.below(3_000_000));
+        self.wake_us = Some(now + BACK_OFF_US + self.rng.below(3_000_000));
     }
 
-    fn granted(&mut self, now: Micros, reply: Bytes, mouth: &mut Mouth<'_>) {
+    fn granted(&mut self, now: Micros, reply: Bytes, ctx: &mut AgentContext<'_>) {
         let Ok(response) = LeaseGrantResponse::decode(reply) else { return self.rest(now) };
         self.lease = response.id;
-        self.renewals_left = self.dice.below(12);
-        mouth.view.learn_lease(response.id);
-        self.put(now, mouth);
+        self.renewals_left = self.rng.below(12);
+        ctx.view.learn_lease(response.id);
+        self.put(now, ctx);
     }
 
     fn kind(&self) -> &'static str {
@@ -131,41 +137,41 @@ impl Agent for LeaseHolder {
         self.wake_us
     }
 
-    fn wake(&mut self, now: Micros, mouth: &mut Mouth<'_>) {
+    fn wake(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
         match self.state {
-            State::Idle if mouth.view.phase == Phase::Last => self.wake_us = None,
-            State::Idle => self.grant(now, mouth),
+            State::Idle if ctx.view.phase == Phase::Last => self.wake_us = None,
+            State::Idle => self.grant(now, ctx),
             State::Granting(call) | State::Putting(call) | State::Revoking(call) => {
-                mouth.cancel(call);
-                mouth.view.count(self.kind(), How::Unknown);
+                ctx.cancel(call);
+                ctx.view.count(self.kind(), Outcome::Unknown);
                 self.rest(now);
             }
             State::Renewing(stream) => {
-                if mouth.view.phase == Phase::Last {
+                if ctx.view.phase == Phase::Last {
                     self.renewals_left = 0;
                 }
-                self.renew(now, stream, mouth);
+                self.renew(now, stream, ctx);
             }
         }
     }
 
-    fn hear(&mut self, now: Micros, call: u64, heard: Heard, mouth: &mut Mouth<'_>) {
+    fn hear(&mut self, now: Micros, call: u64, heard: CallEvent, ctx: &mut AgentContext<'_>) {
         match (self.state, heard) {
             (State::Renewing(Some(stream)), heard) if stream == call => match heard {
-                Heard::Message(message) => {
-                    mouth.view.count("keep-alive", How::Done);
+                CallEvent::Message(message) => {
+                    ctx.view.count("keep-alive", Outcome::Done);
                     let ended =
                         LeaseKeepAliveResponse::decode(message).is_ok_and(|reply| reply.ttl <= 0);
                     if ended {
-                        mouth.cancel(stream);
+                        ctx.cancel(stream);
                         self.rest(now);
                     }
                 }
                 heard => {
-                    if let Heard::Reply(Err(status)) = heard {
-                        mouth.view.learn_failure("keep-alive", User::Root, &status);
+                    if let CallEvent::Reply(Err(status)) = heard {
+                        ctx.view.learn_failure("keep-alive", User::Root, &status);
                     }
-                    mouth.view.count("keep-alive", How::Failed);
+                    ctx.view.count("keep-alive", Outcome::Failed);
                     self.state = State::Renewing(None);
                     self.wake_us = Some(now + BACK_OFF_US);
                 }
@@ -176,21 +182,21 @@ impl Agent for LeaseHolder {
             ) if waiting == call => {
                 let kind = self.kind();
                 match heard {
-                    Heard::Reply(Ok(reply)) => {
-                        mouth.view.count(kind, How::Done);
+                    CallEvent::Reply(Ok(reply)) => {
+                        ctx.view.count(kind, Outcome::Done);
                         match self.state {
-                            State::Granting(_) => self.granted(now, reply, mouth),
-                            State::Putting(_) => self.renew(now, None, mouth),
+                            State::Granting(_) => self.granted(now, reply, ctx),
+                            State::Putting(_) => self.renew(now, None, ctx),
                             _ => self.rest(now),
                         }
                     }
-                    Heard::Reply(Err(status)) => {
-                        mouth.view.count(kind, How::Failed);
-                        mouth.view.learn_failure(kind, User::Root, &status);
+                    CallEvent::Reply(Err(status)) => {
+                        ctx.view.count(kind, Outcome::Failed);
+                        ctx.view.learn_failure(kind, User::Root, &status);
                         self.rest(now);
                     }
                     _ => {
-                        mouth.view.count(kind, How::Unknown);
+                        ctx.view.count(kind, Outcome::Unknown);
                         self.rest(now);
                     }
                 }

@@ -8,11 +8,11 @@ use std::collections::BTreeMap;
 use frame::{Action, DiskFault, Kind, MachineOptions, SessionOptions};
 use member::MemberInfo;
 
-use super::dice::Dice;
 use super::faults::Fault;
+use super::rng::Rng;
 use super::site::Site;
 use super::swarm::Swarm;
-use super::{SimOptions, TROUBLE_PERCENT, actor_of};
+use super::{KILL_JOINER_PERCENT, SimOptions, actor_of};
 use crate::{InProcess, Lab, Micros};
 
 /// Machines without a member at first.
@@ -20,9 +20,9 @@ const SPARE: u32 = 2;
 /// The releases of a rolling upgrade, in order.
 const RELEASES: [&str; 2] = ["3.5.37", "3.6.17"];
 /// A member that has not joined after this long gets an updated `--initial-cluster`.
-const PATIENCE_US: Micros = 8_000_000;
+const TIMEOUT_US: Micros = 8_000_000;
 /// Time for a removed member to send its last messages.
-const FAREWELL_US: Micros = 3_000_000;
+const REMOVAL_GRACE_US: Micros = 3_000_000;
 const DAY_S: i64 = 86_400;
 
 /// A machine that can run a member.
@@ -67,7 +67,7 @@ pub(crate) fn build(session: &mut SessionOptions, has_tls: bool) -> Vec<Place> {
     places
 }
 
-enum Deed {
+enum PlannedAction {
     Act(Action),
     /// A machine and a line to enter at its console.
     Type(String, String),
@@ -80,7 +80,7 @@ pub(crate) struct Machines {
     /// How many of them have a member at first.
     members: usize,
     /// The pending actions, by time and planning order.
-    deeds: BTreeMap<(Micros, u64), Deed>,
+    planned_actions: BTreeMap<(Micros, u64), PlannedAction>,
     planned: u64,
     /// How long systemd waits before it starts a member again.
     restart_ms: u64,
@@ -91,23 +91,23 @@ pub(crate) struct Machines {
     removed_us: BTreeMap<String, Micros>,
     /// Added members, and when each last got its `--initial-cluster`.
     joined: BTreeMap<u64, Micros>,
-    dice: Dice,
+    rng: Rng,
 }
 
 impl Machines {
     pub(crate) fn new(options: SimOptions, swarm: &Swarm, places: Vec<Place>) -> Self {
-        let mut dice = Dice::of_faults(options.seed, 5);
+        let mut rng = Rng::of_faults(options.seed, 5);
         let mut this = Machines {
             members: swarm.session.members as usize,
             places,
-            deeds: BTreeMap::new(),
+            planned_actions: BTreeMap::new(),
             planned: 0,
-            restart_ms: dice.pick(&[0, 1, 100, 1_000, 3_000]),
+            restart_ms: rng.pick(&[0, 1, 100, 1_000, 3_000]),
             release: None,
             skews_s: BTreeMap::new(),
             removed_us: BTreeMap::new(),
             joined: BTreeMap::new(),
-            dice,
+            rng,
         };
         if this.places[0].has_tls {
             this.type_at(1, "client", this.certificates());
@@ -127,13 +127,13 @@ impl Machines {
         this
     }
 
-    fn plan(&mut self, time: Micros, deed: Deed) {
+    fn plan(&mut self, time: Micros, planned_action: PlannedAction) {
         self.planned += 1;
-        self.deeds.insert((time, self.planned), deed);
+        self.planned_actions.insert((time, self.planned), planned_action);
     }
 
     fn type_at(&mut self, time: Micros, machine: &str, line: String) {
-        self.plan(time, Deed::Type(machine.into(), line));
+        self.plan(time, PlannedAction::Type(machine.into(), line));
     }
 
     /// The script that creates a CA and a certificate per machine, on the client.
@@ -206,7 +206,7 @@ impl Machines {
         let pause_us = duration_us / (steps + 1);
         let mut time = pause_us;
         for release in RELEASES {
-            self.plan(time, Deed::Release(release));
+            self.plan(time, PlannedAction::Release(release));
             for at in 0..self.places.len() {
                 let name = self.places[at].name.clone();
                 let line = format!("{}\nsystemctl restart --no-block etcd", download(release));
@@ -220,14 +220,14 @@ impl Machines {
     fn plan_skews(&mut self, duration_us: Micros) {
         let mut time = 3_000_000;
         loop {
-            time += self.dice.within(1_000_000, 15_000_000);
+            time += self.rng.within(1_000_000, 15_000_000);
             if time >= duration_us {
                 return;
             }
-            let name = self.places[self.dice.below(self.places.len() as u64) as usize].name.clone();
-            let by_s = self.dice.pick(&[-5, 2, 60, -3_600, DAY_S, 400 * DAY_S, -2 * DAY_S]);
-            let cure_us = time + self.dice.within(100_000, 6_000_000);
-            let clock = |by_s| Deed::Act(Action::Clock { machine: name.clone(), by_s });
+            let name = self.places[self.rng.below(self.places.len() as u64) as usize].name.clone();
+            let by_s = self.rng.pick(&[-5, 2, 60, -3_600, DAY_S, 400 * DAY_S, -2 * DAY_S]);
+            let cure_us = time + self.rng.within(100_000, 6_000_000);
+            let clock = |by_s| PlannedAction::Act(Action::Clock { machine: name.clone(), by_s });
             self.plan(time, clock(by_s));
             self.plan(cure_us, clock(-by_s));
         }
@@ -271,24 +271,26 @@ impl Site for Machines {
                 Some((verb, machine)) => {
                     self.type_at(time, &machine, format!("systemctl {verb} --no-block etcd"));
                 }
-                None => self.plan(time, Deed::Act(action)),
+                None => self.plan(time, PlannedAction::Act(action)),
             }
         }
     }
 
     fn next_us(&self) -> Option<Micros> {
-        self.deeds.first_key_value().map(|((time, _), _)| *time)
+        self.planned_actions.first_key_value().map(|((time, _), _)| *time)
     }
 
     fn act_now(&mut self, run: &mut InProcess) {
         let now = run.lab().now();
-        while let Some(entry) = self.deeds.first_entry().filter(|entry| entry.key().0 <= now) {
+        while let Some(entry) =
+            self.planned_actions.first_entry().filter(|entry| entry.key().0 <= now)
+        {
             match entry.remove() {
-                Deed::Act(action) => self.act(run, &action),
-                Deed::Type(machine, line) => {
+                PlannedAction::Act(action) => self.act(run, &action),
+                PlannedAction::Type(machine, line) => {
                     run.lab_mut().exec(&machine, &line).expect("the machines are known");
                 }
-                Deed::Release(release) => self.release = Some(release),
+                PlannedAction::Release(release) => self.release = Some(release),
             }
         }
         // Console output is discarded.
@@ -307,13 +309,13 @@ impl Site for Machines {
     fn look(&mut self, run: &mut InProcess, members: &[MemberInfo]) {
         let now = run.lab().now();
         for member in members.iter().filter(|member| !member.is_started()) {
-            let told_us = self.joined.get(&member.id).copied();
-            if told_us.is_some_and(|told_us| now < told_us + PATIENCE_US) {
+            let reported_us = self.joined.get(&member.id).copied();
+            if reported_us.is_some_and(|reported_us| now < reported_us + TIMEOUT_US) {
                 continue;
             }
             let found = self.places.iter().position(|place| place.is_at(&member.peer_urls));
             // The first members have no names either before they have published them.
-            let Some(at) = found.filter(|at| told_us.is_some() || !self.is_first(*at, member))
+            let Some(at) = found.filter(|at| reported_us.is_some() || !self.is_first(*at, member))
             else {
                 continue;
             };
@@ -324,13 +326,13 @@ impl Site for Machines {
             };
             let all: Vec<(String, String)> = members.iter().filter_map(known).collect();
             let mut lines = Vec::new();
-            if told_us.is_none() {
+            if reported_us.is_none() {
                 lines.push("systemctl stop etcd 2>/dev/null; rm -rf /var/lib/etcd".to_string());
                 lines.extend(self.release.map(download));
-                if self.dice.percent(TROUBLE_PERCENT) {
+                if self.rng.percent(KILL_JOINER_PERCENT) {
                     let kill = Action::Member { kind: Kind::Kill, member: name.clone() };
-                    let kill_us = now + self.dice.within(10_000, 1_000_000);
-                    self.plan(kill_us, Deed::Act(kill));
+                    let kill_us = now + self.rng.within(10_000, 1_000_000);
+                    self.plan(kill_us, PlannedAction::Act(kill));
                 }
             }
             lines.push(self.installation(at, &all, true));
@@ -342,7 +344,7 @@ impl Site for Machines {
     }
 
     fn heal(&mut self, run: &mut InProcess, members: &[MemberInfo]) {
-        self.deeds.clear();
+        self.planned_actions.clear();
         run.lab_mut().world_mut().end_crashes();
         self.act(run, &Action::Heal);
         for (machine, by_s) in std::mem::take(&mut self.skews_s) {
@@ -358,7 +360,7 @@ impl Site for Machines {
                 self.type_at(now, &place.name, "systemctl start --no-block etcd".into());
             }
         }
-        self.joined.values_mut().for_each(|told_us| *told_us = 0);
+        self.joined.values_mut().for_each(|reported_us| *reported_us = 0);
         self.look(run, members);
     }
 
@@ -389,7 +391,7 @@ impl Machines {
                 continue;
             }
             let removed_us = *self.removed_us.entry(place.name.clone()).or_insert(now);
-            if now > removed_us + FAREWELL_US && world.process(at).is_alive() {
+            if now > removed_us + REMOVAL_GRACE_US && world.process(at).is_alive() {
                 self.type_at(now, &place.name, "systemctl stop --no-block etcd".into());
             }
         }

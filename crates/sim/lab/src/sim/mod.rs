@@ -6,16 +6,16 @@
 mod admin;
 mod client;
 mod contender;
-mod dice;
 mod faults;
 mod host;
 mod kubernetes;
-mod last;
 mod lease_holder;
+mod liveness;
 mod machines;
 mod operator;
 mod ops;
 mod processes;
+mod rng;
 mod site;
 mod swarm;
 mod v2;
@@ -29,10 +29,10 @@ use member::MemberInfo;
 
 use crate::clients::OpCount;
 use crate::{InProcess, Lab, Micros};
-use dice::Dice;
 use machines::Machines;
 use operator::Task;
 use processes::Processes;
+use rng::Rng;
 use site::Site;
 use swarm::Swarm;
 
@@ -43,14 +43,14 @@ const STOPPING_US: Micros = 2_000_000;
 /// Time for the last round and for all leases to end, on top.
 const LAST_US: Micros = 25_000_000;
 /// Extra time for members that still lag at the end.
-const PATIENCE_US: Micros = 3_000_000;
+const TIMEOUT_US: Micros = 3_000_000;
 /// Extra time for operators, who may still have two machines to rebuild, with a timeout for each
 /// request.
 const OPERATORS_US: Micros = 60_000_000;
 /// How often the run checks whether a new member needs a process.
 const LOOK_US: Micros = 250_000;
 /// Percentage of new members that are killed while catching up.
-const TROUBLE_PERCENT: u64 = 40;
+const KILL_JOINER_PERCENT: u64 = 40;
 
 /// A run's parameters and results.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -134,7 +134,7 @@ fn simulate_swarm(options: SimOptions, mut swarm: Swarm) -> SimReport {
     let mut site: Box<dyn Site> = match options.machines {
         false => Box::new(Processes::new(options.seed, &swarm)),
         true => {
-            let has_tls = Dice::of_faults(options.seed, 6).percent(30);
+            let has_tls = Rng::of_faults(options.seed, 6).percent(30);
             swarm.mix.places = machines::build(&mut swarm.session, has_tls);
             swarm.world.flags = Some(Box::new(swarm.flags.clone()));
             Box::new(Machines::new(options, &swarm, swarm.mix.places.clone()))
@@ -160,12 +160,12 @@ fn simulate_swarm(options: SimOptions, mut swarm: Swarm) -> SimReport {
     }
     driver.run_until(options.duration_us + AFTER_HEALING_US + LAST_US);
     // The cluster itself may have written something just now.
-    let patience_us = if options.machines { OPERATORS_US } else { PATIENCE_US };
-    let patience_us = driver.run.lab().now() + patience_us;
+    let timeout_us = if options.machines { OPERATORS_US } else { TIMEOUT_US };
+    let timeout_us = driver.run.lab().now() + timeout_us;
     let lags = |driver: &mut Driver| {
         !driver.not_alive().is_empty() || options.machines && driver.is_missing_something()
     };
-    while lags(&mut driver) && driver.run.lab().now() < patience_us {
+    while lags(&mut driver) && driver.run.lab().now() < timeout_us {
         let next = driver.run.lab().now() + LOOK_US;
         driver.run_until(next);
     }

@@ -11,16 +11,16 @@ use proto::etcdserverpb::{
 };
 use proto::method;
 
-use super::dice::Dice;
-use super::host::{Agent, Heard};
+use super::host::{Agent, CallEvent};
 use super::machines::Place;
 use super::ops::encoded;
-use super::view::{How, Mouth, Phase, User, View};
+use super::rng::Rng;
+use super::view::{AgentContext, Outcome, Phase, User, View};
 use crate::Micros;
 
 /// Members that are added in one run at most.
 const ADDITIONS_MAX: u32 = 8;
-const PATIENCE_US: Micros = 9_000_000;
+const TIMEOUT_US: Micros = 9_000_000;
 
 /// The operator's job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,7 +34,7 @@ pub(crate) enum Task {
 }
 
 pub(crate) struct Operator {
-    dice: Dice,
+    rng: Rng,
     task: Task,
     /// Voters at the beginning.
     members: usize,
@@ -50,9 +50,9 @@ fn added_port(number: u32) -> u16 {
 }
 
 impl Operator {
-    pub(crate) fn new(mut dice: Dice, members: usize, task: Task) -> Self {
-        let wake_us = Some(dice.within(1_000_000, 4_000_000));
-        Operator { dice, task, members, additions: 0, updates: 0, waiting: None, wake_us }
+    pub(crate) fn new(mut rng: Rng, members: usize, task: Task) -> Self {
+        let wake_us = Some(rng.within(1_000_000, 4_000_000));
+        Operator { rng, task, members, additions: 0, updates: 0, waiting: None, wake_us }
     }
 
     fn ask(
@@ -61,22 +61,22 @@ impl Operator {
         name: &'static str,
         path: &str,
         request: bytes::Bytes,
-        mouth: &mut Mouth<'_>,
+        ctx: &mut AgentContext<'_>,
     ) {
-        let address = mouth.view.some_endpoint(&mut self.dice);
-        let call = mouth.call(address, User::Root, path, request);
+        let address = ctx.view.some_endpoint(&mut self.rng);
+        let call = ctx.call(address, User::Root, path, request);
         self.waiting = Some((call, name));
-        self.wake_us = Some(now + PATIENCE_US);
+        self.wake_us = Some(now + TIMEOUT_US);
     }
 
-    fn list(&mut self, now: Micros, mouth: &mut Mouth<'_>) {
-        let request = MemberListRequest { linearizable: self.dice.percent(50) };
-        self.ask(now, "member list", method::cluster::MEMBER_LIST, encoded(&request), mouth);
+    fn list(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
+        let request = MemberListRequest { linearizable: self.rng.percent(50) };
+        self.ask(now, "member list", method::cluster::MEMBER_LIST, encoded(&request), ctx);
     }
 
     /// Changes something about the members that were just listed.
-    fn change(&mut self, now: Micros, mouth: &mut Mouth<'_>) {
-        let members = mouth.view.members.clone();
+    fn change(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
+        let members = ctx.view.members.clone();
         let voters: Vec<&Member> = members.iter().filter(|member| !member.is_learner).collect();
         if voters.is_empty() {
             // The list came from a joining member that knows no peers yet.
@@ -84,33 +84,33 @@ impl Operator {
         }
         if let Some(learner) = members.iter().find(|member| member.is_learner) {
             let id = learner.id;
-            if self.dice.percent(75) {
+            if self.rng.percent(75) {
                 let request = encoded(&MemberPromoteRequest { id });
-                self.ask(now, "member promote", method::cluster::MEMBER_PROMOTE, request, mouth);
+                self.ask(now, "member promote", method::cluster::MEMBER_PROMOTE, request, ctx);
             } else {
-                self.remove(now, id, mouth);
+                self.remove(now, id, ctx);
             }
             return;
         }
         if let Some(unstarted) = members.iter().find(|member| member.name.is_empty()) {
-            if self.dice.percent(10) {
-                self.remove(now, unstarted.id, mouth);
+            if self.rng.percent(10) {
+                self.remove(now, unstarted.id, ctx);
             }
             return;
         }
         let (most, least) = (self.members + 2, self.members.max(2) - 1);
-        match self.dice.below(5) {
-            0 | 1 if members.len() < most && self.additions < ADDITIONS_MAX => self.add(now, mouth),
+        match self.rng.below(5) {
+            0 | 1 if members.len() < most && self.additions < ADDITIONS_MAX => self.add(now, ctx),
             2 | 3 if voters.len() > least => {
-                let id = voters[self.dice.below(voters.len() as u64) as usize].id;
-                self.remove(now, id, mouth);
+                let id = voters[self.rng.below(voters.len() as u64) as usize].id;
+                self.remove(now, id, ctx);
             }
             4 => {
-                let id = voters[self.dice.below(voters.len() as u64) as usize].id;
+                let id = voters[self.rng.below(voters.len() as u64) as usize].id;
                 self.updates += 1;
-                let peer_ur_ls = vec![self.other_url(id, mouth)];
+                let peer_ur_ls = vec![self.other_url(id, ctx)];
                 let request = encoded(&MemberUpdateRequest { id, peer_ur_ls });
-                self.ask(now, "member update", method::cluster::MEMBER_UPDATE, request, mouth);
+                self.ask(now, "member update", method::cluster::MEMBER_UPDATE, request, ctx);
             }
             _ => {}
         }
@@ -118,18 +118,18 @@ impl Operator {
 
     /// A different but still working peer URL for a member. On a single machine any URL works. With
     /// separate machines it switches between name and address.
-    fn other_url(&self, id: u64, mouth: &Mouth<'_>) -> String {
-        let member = mouth.view.members.iter().find(|member| member.id == id);
+    fn other_url(&self, id: u64, ctx: &AgentContext<'_>) -> String {
+        let member = ctx.view.members.iter().find(|member| member.id == id);
         let urls = member.map(|member| &member.peer_ur_ls[..]).unwrap_or_default();
-        match mouth.view.places.iter().find(|place| place.is_at(urls)) {
+        match ctx.view.places.iter().find(|place| place.is_at(urls)) {
             Some(place) => place.peer_url(urls.contains(&place.peer_url(false))),
             None => format!("http://127.0.0.1:{}", 9000 + self.updates),
         }
     }
 
     /// A peer URL for a new member, or `None` if every machine already has one.
-    fn new_url(&self, mouth: &Mouth<'_>) -> Option<String> {
-        let View { places, members, .. } = &*mouth.view;
+    fn new_url(&self, ctx: &AgentContext<'_>) -> Option<String> {
+        let View { places, members, .. } = &*ctx.view;
         if places.is_empty() {
             return Some(format!("http://127.0.0.1:{}", added_port(self.additions + 1) + 1));
         }
@@ -138,58 +138,52 @@ impl Operator {
     }
 
     /// Takes the next step towards full membership. Once that is reached, destroys some disks.
-    fn replace(&mut self, now: Micros, mouth: &mut Mouth<'_>) {
-        let members = mouth.view.members.clone();
+    fn replace(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
+        let members = ctx.view.members.clone();
         if members.is_empty() {
             return;
         }
-        if let Some(dead) = members.iter().find(|member| mouth.view.lost.contains(&member.id)) {
-            return self.remove(now, dead.id, mouth);
+        if let Some(dead) = members.iter().find(|member| ctx.view.lost.contains(&member.id)) {
+            return self.remove(now, dead.id, ctx);
         }
         if members.len() < self.members {
-            return self.add(now, mouth);
+            return self.add(now, ctx);
         }
         if let Some(learner) = members.iter().find(|member| member.is_learner) {
             let request = encoded(&MemberPromoteRequest { id: learner.id });
-            return self.ask(
-                now,
-                "member promote",
-                method::cluster::MEMBER_PROMOTE,
-                request,
-                mouth,
-            );
+            return self.ask(now, "member promote", method::cluster::MEMBER_PROMOTE, request, ctx);
         }
         let all_run = members.iter().all(|member| !member.name.is_empty());
         let most = (members.len() as u64 - 1) / 2;
         let may_lose = all_run && self.additions + most as u32 <= ADDITIONS_MAX;
-        if may_lose && mouth.view.phase == Phase::Load && self.dice.percent(40) {
+        if may_lose && ctx.view.phase == Phase::Load && self.rng.percent(40) {
             for _ in 0..most {
-                let id = members[self.dice.below(members.len() as u64) as usize].id;
-                if mouth.view.lost.insert(id) {
-                    mouth.view.losses.push(id);
+                let id = members[self.rng.below(members.len() as u64) as usize].id;
+                if ctx.view.lost.insert(id) {
+                    ctx.view.losses.push(id);
                 }
             }
         }
     }
 
-    fn add(&mut self, now: Micros, mouth: &mut Mouth<'_>) {
-        let Some(url) = self.new_url(mouth) else { return };
+    fn add(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
+        let Some(url) = self.new_url(ctx) else { return };
         self.additions += 1;
-        let is_learner = self.dice.percent(60);
+        let is_learner = self.rng.percent(60);
         let peer_ur_ls = vec![url];
         let request = encoded(&MemberAddRequest { peer_ur_ls, is_learner });
         let name = if is_learner { "member add learner" } else { "member add" };
-        self.ask(now, name, method::cluster::MEMBER_ADD, request, mouth);
+        self.ask(now, name, method::cluster::MEMBER_ADD, request, ctx);
     }
 
-    fn remove(&mut self, now: Micros, id: u64, mouth: &mut Mouth<'_>) {
+    fn remove(&mut self, now: Micros, id: u64, ctx: &mut AgentContext<'_>) {
         let request = encoded(&MemberRemoveRequest { id });
-        self.ask(now, "member remove", method::cluster::MEMBER_REMOVE, request, mouth);
+        self.ask(now, "member remove", method::cluster::MEMBER_REMOVE, request, ctx);
     }
 
     fn rest(&mut self, now: Micros) {
         self.waiting = None;
-        self.wake_us = Some(now + self.dice.within(200_000, 1_500_000));
+        self.wake_us = Some(now + self.rng.within(200_000, 1_500_000));
     }
 }
 
@@ -198,40 +192,40 @@ impl Agent for Operator {
         self.wake_us
     }
 
-    fn wake(&mut self, now: Micros, mouth: &mut Mouth<'_>) {
+    fn wake(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
         if let Some((call, name)) = self.waiting.take() {
-            mouth.cancel(call);
-            mouth.view.count(name, How::Unknown);
+            ctx.cancel(call);
+            ctx.view.count(name, Outcome::Unknown);
             return self.rest(now);
         }
         // Keep the member list current until the end, because the last round calls every member.
-        self.list(now, mouth);
+        self.list(now, ctx);
     }
 
-    fn hear(&mut self, now: Micros, call: u64, heard: Heard, mouth: &mut Mouth<'_>) {
+    fn hear(&mut self, now: Micros, call: u64, heard: CallEvent, ctx: &mut AgentContext<'_>) {
         let Some((waiting, name)) = self.waiting else { return };
         if waiting != call {
             return;
         }
         self.rest(now);
         match heard {
-            Heard::Reply(Ok(reply)) => {
-                mouth.view.count(name, How::Done);
+            CallEvent::Reply(Ok(reply)) => {
+                ctx.view.count(name, Outcome::Done);
                 if name == "member list" {
-                    mouth.view.learn_members(&reply);
+                    ctx.view.learn_members(&reply);
                     match self.task {
-                        Task::Change if mouth.view.phase == Phase::Load => self.change(now, mouth),
-                        Task::Replace => self.replace(now, mouth),
+                        Task::Change if ctx.view.phase == Phase::Load => self.change(now, ctx),
+                        Task::Replace => self.replace(now, ctx),
                         _ => {}
                     }
                 }
             }
-            Heard::Reply(Err(status)) => {
-                mouth.view.count(name, How::Failed);
-                mouth.view.learn_failure(name, User::Root, &status);
+            CallEvent::Reply(Err(status)) => {
+                ctx.view.count(name, Outcome::Failed);
+                ctx.view.learn_failure(name, User::Root, &status);
             }
-            Heard::Refused => mouth.view.count(name, How::Failed),
-            Heard::Lost | Heard::Message(_) => mouth.view.count(name, How::Unknown),
+            CallEvent::Refused => ctx.view.count(name, Outcome::Failed),
+            CallEvent::Lost | CallEvent::Message(_) => ctx.view.count(name, Outcome::Unknown),
         }
     }
 }

@@ -5,18 +5,18 @@ use std::collections::BTreeMap;
 use frame::{Action, DiskFault, Kind};
 use member::{MemberConfig, MemberInfo, PeerConfig, Profile};
 
-use super::dice::Dice;
 use super::faults::Fault;
+use super::rng::Rng;
 use super::site::Site;
 use super::swarm::Swarm;
-use super::{TROUBLE_PERCENT, actor_of};
+use super::{KILL_JOINER_PERCENT, actor_of};
 use crate::session::EPOCH_US;
 use crate::{InProcess, Lab};
 
 pub(crate) struct Processes {
     flags: MemberConfig,
     profile: Profile,
-    dice: Dice,
+    rng: Rng,
     /// Added members by their peer URL, and whether they were started.
     added: BTreeMap<String, (u16, bool)>,
 }
@@ -26,13 +26,18 @@ impl Processes {
         Processes {
             flags: swarm.flags.clone(),
             profile: Profile::parse(&swarm.session.profile).expect("a drawn profile is known"),
-            dice: Dice::of_faults(seed, 3),
+            rng: Rng::of_faults(seed, 3),
             added: BTreeMap::new(),
         }
     }
 
     /// Gives the process of a new member the `--initial-cluster` that its start needs, and names it.
-    fn tell_members(run: &mut InProcess, actor: u16, members: &[MemberInfo], own: u64) -> String {
+    fn configure_joiner(
+        run: &mut InProcess,
+        actor: u16,
+        members: &[MemberInfo],
+        own: u64,
+    ) -> String {
         let name = format!("m{}", actor + 1);
         let initial = members.iter().map(|other| PeerConfig {
             name: if other.id == own { name.clone() } else { other.name.clone() },
@@ -44,11 +49,11 @@ impl Processes {
 
     /// Updates `--initial-cluster` for members killed before they joined, which cannot start with a
     /// stale one.
-    fn tell_members_again(&self, run: &mut InProcess, members: &[MemberInfo]) {
+    fn reconfigure_joiner(&self, run: &mut InProcess, members: &[MemberInfo]) {
         for member in members.iter().filter(|member| !member.is_started()) {
             let added = member.peer_urls.first().and_then(|url| self.added.get(url));
             if let Some((actor, true)) = added.copied() {
-                Self::tell_members(run, actor, members, member.id);
+                Self::configure_joiner(run, actor, members, member.id);
             }
         }
     }
@@ -75,15 +80,15 @@ impl Processes {
 
     /// Sometimes kills a new member while it is catching up.
     fn trouble(&mut self, run: &mut InProcess, name: &str) {
-        if !self.dice.percent(TROUBLE_PERCENT) {
+        if !self.rng.percent(KILL_JOINER_PERCENT) {
             return;
         }
         let now = run.lab().now();
-        let kill_us = now + self.dice.within(10_000, 1_000_000);
+        let kill_us = now + self.rng.within(10_000, 1_000_000);
         let world = run.lab_mut().world_mut();
         let act = |kind| Action::Member { kind, member: name.to_owned() };
         world.schedule(kill_us, act(Kind::Kill));
-        world.schedule(kill_us + self.dice.within(10_000, 2_000_000), act(Kind::Start));
+        world.schedule(kill_us + self.rng.within(10_000, 2_000_000), act(Kind::Start));
     }
 }
 
@@ -116,7 +121,7 @@ impl Site for Processes {
                     None => continue,
                 },
             };
-            let name = Self::tell_members(run, actor, members, member.id);
+            let name = Self::configure_joiner(run, actor, members, member.id);
             let start = Action::Member { kind: Kind::Start, member: name.clone() };
             if run.lab_mut().act(&start).is_ok() {
                 self.added.insert(url.clone(), (actor, true));
@@ -126,7 +131,7 @@ impl Site for Processes {
     }
 
     fn heal(&mut self, run: &mut InProcess, members: &[MemberInfo]) {
-        self.tell_members_again(run, members);
+        self.reconfigure_joiner(run, members);
         let lab = run.lab_mut();
         lab.world_mut().end_crashes();
         let _ = lab.act(&Action::Heal);

@@ -5,10 +5,10 @@ use cluster::{NetworkOptions, Planted, WorldOptions};
 use frame::SessionOptions;
 use member::{AutoCompaction, MemberConfig};
 
-use super::dice::Dice;
 use super::machines::Place;
 use super::operator::Task;
 use super::ops::Kind;
+use super::rng::Rng;
 
 /// All settings generated before a run.
 #[derive(Clone, Debug)]
@@ -48,46 +48,46 @@ pub(crate) struct Mix {
 
 impl Swarm {
     pub(crate) fn draw(seed: u64, planted: Option<Planted>) -> Self {
-        let mut dice = Dice::of_faults(seed, 1);
-        let members = dice.pick(&[1, 3, 3, 3, 3, 5]);
-        let profile = dice.pick(&["3.4", "3.5"]);
+        let mut rng = Rng::of_faults(seed, 1);
+        let members = rng.pick(&[1, 3, 3, 3, 3, 5]);
+        let profile = rng.pick(&["3.4", "3.5"]);
         let network = NetworkOptions {
-            latency_us: 1_000 + dice.below(9_000),
-            jitter_us: dice.pick(&[20_000, 20_000, 100_000]) * dice.below(1_000) / 1_000,
-            loss_ppm: dice.below(50_000),
-            duplicate_ppm: dice.below(20_000),
-            reorder_ppm: dice.below(50_000),
+            latency_us: 1_000 + rng.below(9_000),
+            jitter_us: rng.pick(&[20_000, 20_000, 100_000]) * rng.below(1_000) / 1_000,
+            loss_ppm: rng.below(50_000),
+            duplicate_ppm: rng.below(20_000),
+            reorder_ppm: rng.below(50_000),
         };
         let world = WorldOptions {
             network,
             // The slower a disk, the more is lost with a crash.
-            disk_latency_us: 1_000 + dice.pick(&[9_000, 9_000, 50_000]) * dice.below(1_000) / 1_000,
-            crash_keeps_torn_tail: dice.percent(50),
-            crash_after_vote_percent: dice.pick(&[0, 10, 40, 80]),
-            crash_at_start_percent: dice.pick(&[0, 0, 10, 40]),
+            disk_latency_us: 1_000 + rng.pick(&[9_000, 9_000, 50_000]) * rng.below(1_000) / 1_000,
+            crash_keeps_torn_tail: rng.percent(50),
+            crash_after_vote_percent: rng.pick(&[0, 10, 40, 80]),
+            crash_at_start_percent: rng.pick(&[0, 0, 10, 40]),
             planted,
             ..WorldOptions::new(seed)
         };
-        let mut mix = Mix::draw(&mut dice);
+        let mut mix = Mix::draw(&mut rng);
         // As in etcd, a learner refuses defragmentation but can still raise the alarm, so runs with
         // a tiny quota have no learners.
         if mix.quota || members == 1 && mix.operator == Task::Replace {
             mix.operator = Task::Ask;
         }
-        mix.v2_clients = Dice::of_faults(seed, 4).pick(&[0, 0, 0, 1, 3]);
+        mix.v2_clients = Rng::of_faults(seed, 4).pick(&[0, 0, 0, 1, 3]);
         let flags = MemberConfig {
-            pre_vote: dice.pick(&[None, Some(false), Some(true)]),
-            election_spread_ticks: dice.pick(&[10, 10, 3, 2]),
-            snapshot_count: dice.pick(&[10, 20, 50, 200, 1000]),
-            wal_segment_bytes: dice.pick(&[512, 4_096, 65_536, 64_000_000]),
-            snapshot_catchup_entries: dice.pick(&[0, 5, 50, 500]),
-            quota_backend_bytes: if mix.quota { 40_000 + dice.below(60_000) as i64 } else { 0 },
-            auto_compaction: match dice.below(4) {
+            pre_vote: rng.pick(&[None, Some(false), Some(true)]),
+            election_spread_ticks: rng.pick(&[10, 10, 3, 2]),
+            snapshot_count: rng.pick(&[10, 20, 50, 200, 1000]),
+            wal_segment_bytes: rng.pick(&[512, 4_096, 65_536, 64_000_000]),
+            snapshot_catchup_entries: rng.pick(&[0, 5, 50, 500]),
+            quota_backend_bytes: if mix.quota { 40_000 + rng.below(60_000) as i64 } else { 0 },
+            auto_compaction: match rng.below(4) {
                 0 => AutoCompaction::Periodic { retention_us: 2_000_000 },
                 _ => AutoCompaction::Off,
             },
-            watch_progress_interval_us: dice.pick(&[1_000_000, 5_000_000, 600_000_000]),
-            digest_every_entries: dice.pick(&[20, 50, 100]),
+            watch_progress_interval_us: rng.pick(&[1_000_000, 5_000_000, 600_000_000]),
+            digest_every_entries: rng.pick(&[20, 50, 100]),
             tells_entries: true,
             enable_v2: mix.v2_clients > 0,
             planted: match planted {
@@ -107,26 +107,26 @@ impl Swarm {
 }
 
 impl Mix {
-    fn draw(dice: &mut Dice) -> Self {
+    fn draw(rng: &mut Rng) -> Self {
         let mut weights: Vec<u64> = Vec::new();
         for kind in Kind::ALL {
             let most = kind.weight_max();
-            weights.push(if dice.percent(70) { dice.within(1, most) } else { 0 });
+            weights.push(if rng.percent(70) { rng.within(1, most) } else { 0 });
         }
         // Always include puts, or there is nothing to check.
         weights[0] = weights[0].max(3);
         Mix {
-            clients: dice.within(2, 16),
-            pause_us: dice.pick(&[2_000, 20_000, 100_000]),
-            keys: dice.pick(&[2, 8, 40]),
+            clients: rng.within(2, 16),
+            pause_us: rng.pick(&[2_000, 20_000, 100_000]),
+            keys: rng.pick(&[2, 8, 40]),
             weights,
-            lease_holders: dice.below(4),
-            watchers: dice.within(1, 4),
-            operator: dice.pick(&[Task::Ask, Task::Change, Task::Change, Task::Replace]),
-            auth: dice.percent(20),
-            quota: dice.percent(12),
-            value_bytes: dice.pick(&[8, 100, 1000]),
-            contenders: dice.pick(&[0, 2, 3, 5]),
+            lease_holders: rng.below(4),
+            watchers: rng.within(1, 4),
+            operator: rng.pick(&[Task::Ask, Task::Change, Task::Change, Task::Replace]),
+            auth: rng.percent(20),
+            quota: rng.percent(12),
+            value_bytes: rng.pick(&[8, 100, 1000]),
+            contenders: rng.pick(&[0, 2, 3, 5]),
             v2_clients: 0,
             places: Vec::new(),
         }

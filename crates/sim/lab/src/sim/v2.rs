@@ -6,9 +6,9 @@ use history::linearizable::{Model, Operation, Verdict, check};
 use prost::Message;
 use proto::http::{Header, METHOD, Request, Response};
 
-use super::dice::Dice;
-use super::host::{Agent, Heard};
-use super::view::{How, Mouth, Phase, User};
+use super::host::{Agent, CallEvent};
+use super::rng::Rng;
+use super::view::{AgentContext, Outcome, Phase, User};
 use crate::Micros;
 
 const BACK_OFF_US: Micros = 100_000;
@@ -61,7 +61,7 @@ enum State {
 }
 
 pub(crate) struct V2Client {
-    dice: Dice,
+    rng: Rng,
     pause_us: Micros,
     state: State,
     /// Values that this client knows to have been written, as candidates for a swap.
@@ -69,49 +69,49 @@ pub(crate) struct V2Client {
 }
 
 impl V2Client {
-    pub(crate) fn new(mut dice: Dice, pause_us: Micros) -> Self {
-        let until_us = dice.within(500_000, 2_000_000);
-        V2Client { dice, pause_us, state: State::Idle { until_us }, seen: vec![0] }
+    pub(crate) fn new(mut rng: Rng, pause_us: Micros) -> Self {
+        let until_us = rng.within(500_000, 2_000_000);
+        V2Client { rng, pause_us, state: State::Idle { until_us }, seen: vec![0] }
     }
 
-    fn ask(&mut self, now: Micros, mouth: &mut Mouth<'_>) {
-        let key = self.dice.below(mouth.view.keys.min(4));
-        let op = match self.dice.below(10) {
-            0..=3 => Op::Set(mouth.view.fresh_number()),
-            4 => Op::Make(mouth.view.fresh_number()),
-            5 => Op::Swap { from: self.dice.pick(&self.seen), to: mouth.view.fresh_number() },
+    fn ask(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
+        let key = self.rng.below(ctx.view.keys.min(4));
+        let op = match self.rng.below(10) {
+            0..=3 => Op::Set(ctx.view.fresh_number()),
+            4 => Op::Make(ctx.view.fresh_number()),
+            5 => Op::Swap { from: self.rng.pick(&self.seen), to: ctx.view.fresh_number() },
             6 => Op::Delete,
             _ => Op::Get,
         };
-        let address = mouth.view.some_endpoint(&mut self.dice);
+        let address = ctx.view.some_endpoint(&mut self.rng);
         let request = request(key, op).encode_to_vec().into();
-        let call = mouth.call(address, User::Root, METHOD, request);
-        let deadline_us = now + self.dice.pick(&[500_000, 2_000_000, 9_000_000]);
+        let call = ctx.call(address, User::Root, METHOD, request);
+        let deadline_us = now + self.rng.pick(&[500_000, 2_000_000, 9_000_000]);
         let done = Done { key, op, asked_us: now, answered: None };
         self.state = State::Waiting { call, done, deadline_us };
     }
 
     fn pause(&mut self, now: Micros, least_us: Micros) {
-        let until_us = now + least_us + self.dice.below(self.pause_us);
+        let until_us = now + least_us + self.rng.below(self.pause_us);
         self.state = State::Idle { until_us };
     }
 
-    fn learn(&mut self, now: Micros, mut done: Done, reply: &[u8], mouth: &mut Mouth<'_>) {
+    fn learn(&mut self, now: Micros, mut done: Done, reply: &[u8], ctx: &mut AgentContext<'_>) {
         done.answered = answer(done.op, reply).map(|(answer, index)| (answer, now, index));
         let how = match done.answered {
             Some((Answer::Found(value), ..)) => {
                 self.seen.push(value);
-                How::Done
+                Outcome::Done
             }
-            Some((Answer::Changed, ..)) => How::Done,
-            Some(_) => How::Failed,
-            None => How::Unknown,
+            Some((Answer::Changed, ..)) => Outcome::Done,
+            Some(_) => Outcome::Failed,
+            None => Outcome::Unknown,
         };
         if self.seen.len() > 4 {
             self.seen.remove(0);
         }
-        mouth.view.count(done.op.name(), how);
-        mouth.view.v2.push(done);
+        ctx.view.count(done.op.name(), how);
+        ctx.view.v2.push(done);
         self.pause(now, 0);
     }
 }
@@ -137,21 +137,21 @@ impl Agent for V2Client {
         }
     }
 
-    fn wake(&mut self, now: Micros, mouth: &mut Mouth<'_>) {
+    fn wake(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
         match std::mem::replace(&mut self.state, State::Over) {
-            State::Idle { .. } if mouth.view.phase != Phase::Load => {}
-            State::Idle { .. } => self.ask(now, mouth),
+            State::Idle { .. } if ctx.view.phase != Phase::Load => {}
+            State::Idle { .. } => self.ask(now, ctx),
             State::Waiting { call, done, .. } => {
-                mouth.cancel(call);
-                mouth.view.count(done.op.name(), How::Unknown);
-                mouth.view.v2.push(done);
+                ctx.cancel(call);
+                ctx.view.count(done.op.name(), Outcome::Unknown);
+                ctx.view.v2.push(done);
                 self.pause(now, 0);
             }
             State::Over => {}
         }
     }
 
-    fn hear(&mut self, now: Micros, call: u64, heard: Heard, mouth: &mut Mouth<'_>) {
+    fn hear(&mut self, now: Micros, call: u64, heard: CallEvent, ctx: &mut AgentContext<'_>) {
         let waits = matches!(&self.state, State::Waiting { call: waiting, .. } if *waiting == call);
         if !waits {
             return;
@@ -160,14 +160,14 @@ impl Agent for V2Client {
             return;
         };
         match heard {
-            Heard::Reply(Ok(reply)) => self.learn(now, done, &reply, mouth),
-            Heard::Refused => {
-                mouth.view.count(done.op.name(), How::Failed);
+            CallEvent::Reply(Ok(reply)) => self.learn(now, done, &reply, ctx),
+            CallEvent::Refused => {
+                ctx.view.count(done.op.name(), Outcome::Failed);
                 self.pause(now, BACK_OFF_US);
             }
-            Heard::Reply(Err(_)) | Heard::Lost | Heard::Message(_) => {
-                mouth.view.count(done.op.name(), How::Unknown);
-                mouth.view.v2.push(done);
+            CallEvent::Reply(Err(_)) | CallEvent::Lost | CallEvent::Message(_) => {
+                ctx.view.count(done.op.name(), Outcome::Unknown);
+                ctx.view.v2.push(done);
                 self.pause(now, BACK_OFF_US);
             }
         }

@@ -9,8 +9,8 @@ use proto::etcdserverpb::{Member, MemberListResponse};
 use proto::{Metadata, Status, error};
 
 use super::contender::{Hold, overlaps};
-use super::dice::Dice;
 use super::machines::Place;
+use super::rng::Rng;
 use super::swarm::Mix;
 use crate::clients::{ClientReport, OpCount};
 
@@ -78,7 +78,7 @@ pub(crate) struct View {
 
 /// How an operation went.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum How {
+pub(crate) enum Outcome {
     Done,
     Failed,
     Unknown,
@@ -127,12 +127,12 @@ impl View {
         self.values
     }
 
-    pub(crate) fn count(&mut self, what: &'static str, how: How) {
+    pub(crate) fn count(&mut self, what: &'static str, how: Outcome) {
         let count = self.counts.entry(what).or_default();
         match how {
-            How::Done => count.done += 1,
-            How::Failed => count.failed += 1,
-            How::Unknown => count.unknown += 1,
+            Outcome::Done => count.done += 1,
+            Outcome::Failed => count.failed += 1,
+            Outcome::Unknown => count.unknown += 1,
         }
     }
 
@@ -192,8 +192,8 @@ impl View {
         self.logins_wanted.remove(&user);
     }
 
-    pub(crate) fn some_endpoint(&self, dice: &mut Dice) -> String {
-        self.endpoints[dice.below(self.endpoints.len() as u64) as usize].clone()
+    pub(crate) fn some_endpoint(&self, rng: &mut Rng) -> String {
+        self.endpoints[rng.below(self.endpoints.len() as u64) as usize].clone()
     }
 
     /// Endpoints of all voters, or all endpoints before the first member list.
@@ -206,10 +206,10 @@ impl View {
     }
 
     /// The id of a random voter, or 0 before the first member list.
-    pub(crate) fn some_voter(&self, dice: &mut Dice) -> u64 {
+    pub(crate) fn some_voter(&self, rng: &mut Rng) -> u64 {
         let voters: Vec<u64> =
             self.members.iter().filter(|member| !member.is_learner).map(|m| m.id).collect();
-        if voters.is_empty() { 0 } else { dice.pick(&voters) }
+        if voters.is_empty() { 0 } else { rng.pick(&voters) }
     }
 }
 
@@ -219,7 +219,7 @@ fn endpoint(member: &Member) -> Option<String> {
 }
 
 /// An agent's context for sending requests in one turn.
-pub(crate) struct Mouth<'a> {
+pub(crate) struct AgentContext<'a> {
     pub(crate) view: &'a mut View,
     pub(crate) out: &'a mut Vec<HostOutput>,
     /// The agent that owns each open call.
@@ -228,7 +228,7 @@ pub(crate) struct Mouth<'a> {
     pub(crate) agent: usize,
 }
 
-impl Mouth<'_> {
+impl AgentContext<'_> {
     fn next_call(&mut self) -> u64 {
         *self.last_call += 1;
         self.owners.insert(*self.last_call, self.agent);

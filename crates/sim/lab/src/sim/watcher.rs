@@ -9,10 +9,10 @@ use proto::etcdserverpb::{
 };
 use proto::{Code, Status, method};
 
-use super::dice::Dice;
-use super::host::{Agent, Heard};
+use super::host::{Agent, CallEvent};
 use super::ops::{old_revision, span};
-use super::view::{How, Mouth, Phase, User, View};
+use super::rng::Rng;
+use super::view::{AgentContext, Outcome, Phase, User, View};
 use crate::Micros;
 
 const BACK_OFF_US: Micros = 200_000;
@@ -29,7 +29,7 @@ struct Watch {
 }
 
 pub(crate) struct Watcher {
-    dice: Dice,
+    rng: Rng,
     user: User,
     /// It watches all keys, and must have seen everything at the end.
     everything: bool,
@@ -39,13 +39,13 @@ pub(crate) struct Watcher {
 }
 
 impl Watcher {
-    pub(crate) fn new(mut dice: Dice) -> Self {
-        let wake_us = Some(dice.within(500_000, 3_000_000));
-        let user = if dice.percent(60) { User::Root } else { User::Limited };
-        Watcher { dice, user, everything: false, watches: Vec::new(), stream: None, wake_us }
+    pub(crate) fn new(mut rng: Rng) -> Self {
+        let wake_us = Some(rng.within(500_000, 3_000_000));
+        let user = if rng.percent(60) { User::Root } else { User::Limited };
+        Watcher { rng, user, everything: false, watches: Vec::new(), stream: None, wake_us }
     }
 
-    pub(crate) fn of_everything(dice: Dice) -> Self {
+    pub(crate) fn of_everything(rng: Rng) -> Self {
         let create = WatchCreateRequest {
             key: vec![0].into(),
             range_end: vec![0].into(),
@@ -54,18 +54,18 @@ impl Watcher {
         };
         let watches = vec![Watch { create, id: None, next_revision: 0 }];
         let user = User::Root;
-        Watcher { dice, user, everything: true, watches, stream: None, wake_us: Some(300_000) }
+        Watcher { rng, user, everything: true, watches, stream: None, wake_us: Some(300_000) }
     }
 
     fn drawn(&mut self, view: &View) -> Watch {
-        let dice = &mut self.dice;
-        let (key, range_end) = span(dice, view);
-        let start_revision = match dice.below(5) {
+        let rng = &mut self.rng;
+        let (key, range_end) = span(rng, view);
+        let start_revision = match rng.below(5) {
             0 | 1 => 0,
-            2 => view.revision + dice.below(30) as i64,
-            _ => old_revision(dice, view),
+            2 => view.revision + rng.below(30) as i64,
+            _ => old_revision(rng, view),
         };
-        let filters = match dice.below(6) {
+        let filters = match rng.below(6) {
             0 => vec![FilterType::Noput as i32],
             1 => vec![FilterType::Nodelete as i32],
             _ => Vec::new(),
@@ -74,59 +74,59 @@ impl Watcher {
             key,
             range_end,
             start_revision,
-            progress_notify: dice.percent(30),
+            progress_notify: rng.percent(30),
             filters,
-            prev_kv: dice.percent(50),
-            fragment: dice.percent(30),
+            prev_kv: rng.percent(50),
+            fragment: rng.percent(30),
             watch_id: 0,
         };
         Watch { create, id: None, next_revision: start_revision }
     }
 
-    fn open(&mut self, now: Micros, mouth: &mut Mouth<'_>) {
-        let address = mouth.view.some_endpoint(&mut self.dice);
-        let stream = mouth.open(address, self.user, method::watch::WATCH);
+    fn open(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
+        let address = ctx.view.some_endpoint(&mut self.rng);
+        let stream = ctx.open(address, self.user, method::watch::WATCH);
         self.stream = Some(stream);
         if self.watches.is_empty() {
-            let watch = self.drawn(mouth.view);
+            let watch = self.drawn(ctx.view);
             self.watches.push(watch);
         }
         for watch in &mut self.watches {
             watch.id = None;
-            create(stream, watch, mouth);
+            create(stream, watch, ctx);
         }
-        self.wake_us = Some(now + self.dice.within(500_000, 6_000_000));
+        self.wake_us = Some(now + self.rng.within(500_000, 6_000_000));
     }
 
     /// Makes a random change to the stream or its watches.
-    fn change(&mut self, now: Micros, stream: u64, mouth: &mut Mouth<'_>) {
-        self.wake_us = Some(now + self.dice.within(300_000, 4_000_000));
-        let place = self.dice.below(self.watches.len() as u64) as usize;
-        match self.dice.below(4) {
+    fn change(&mut self, now: Micros, stream: u64, ctx: &mut AgentContext<'_>) {
+        self.wake_us = Some(now + self.rng.within(300_000, 4_000_000));
+        let place = self.rng.below(self.watches.len() as u64) as usize;
+        match self.rng.below(4) {
             0 => {
                 // The client goes to another member.
-                mouth.cancel(stream);
-                self.open(now, mouth);
+                ctx.cancel(stream);
+                self.open(now, ctx);
             }
             1 if !self.everything && self.watches.len() < WATCHES_MAX => {
-                let mut watch = self.drawn(mouth.view);
-                create(stream, &mut watch, mouth);
+                let mut watch = self.drawn(ctx.view);
+                create(stream, &mut watch, ctx);
                 self.watches.push(watch);
             }
             2 if !self.everything && !self.watches.is_empty() => {
                 if let Some(watch_id) = self.watches[place].id {
                     let cancel = RequestUnion::CancelRequest(WatchCancelRequest { watch_id });
-                    mouth.send(stream, &WatchRequest { request_union: Some(cancel) });
+                    ctx.send(stream, &WatchRequest { request_union: Some(cancel) });
                 }
             }
-            3 if !self.everything && self.dice.percent(30) => {
-                mouth.cancel(stream);
+            3 if !self.everything && self.rng.percent(30) => {
+                ctx.cancel(stream);
                 self.watches.clear();
-                self.open(now, mouth);
+                self.open(now, ctx);
             }
             3 => {
                 let progress = RequestUnion::ProgressRequest(WatchProgressRequest {});
-                mouth.send(stream, &WatchRequest { request_union: Some(progress) });
+                ctx.send(stream, &WatchRequest { request_union: Some(progress) });
             }
             _ => {}
         }
@@ -142,15 +142,15 @@ impl Watcher {
         now: Micros,
         stream: u64,
         response: WatchResponse,
-        mouth: &mut Mouth<'_>,
+        ctx: &mut AgentContext<'_>,
     ) {
         let revision = response.header.as_ref().map_or(0, |header| header.revision);
-        mouth.view.revision = mouth.view.revision.max(revision);
+        ctx.view.revision = ctx.view.revision.max(revision);
         if response.created {
-            return self.created(now, stream, &response, revision, mouth);
+            return self.created(now, stream, &response, revision, ctx);
         }
         if response.watch_id == WHOLE_STREAM {
-            return mouth.view.count("watch progress", How::Done);
+            return ctx.view.count("watch progress", Outcome::Done);
         }
         let Some(place) = self.watches.iter().position(|w| w.id == Some(response.watch_id)) else {
             return;
@@ -158,12 +158,12 @@ impl Watcher {
         let watch = &mut self.watches[place];
         if response.canceled {
             if response.compact_revision > 0 {
-                mouth.view.count("watch compacted", How::Done);
+                ctx.view.count("watch compacted", Outcome::Done);
                 watch.next_revision = response.compact_revision;
                 watch.id = None;
-                return create(stream, watch, mouth);
+                return create(stream, watch, ctx);
             }
-            mouth.view.count("watch cancel", How::Done);
+            ctx.view.count("watch cancel", Outcome::Done);
             self.watches.remove(place);
             return;
         }
@@ -180,18 +180,18 @@ impl Watcher {
         stream: u64,
         response: &WatchResponse,
         revision: i64,
-        mouth: &mut Mouth<'_>,
+        ctx: &mut AgentContext<'_>,
     ) {
         // Watches are created in request order.
         let Some(watch) = self.watches.iter_mut().find(|watch| watch.id.is_none()) else { return };
         if response.canceled {
-            mouth.view.count("watch", How::Failed);
+            ctx.view.count("watch", Outcome::Failed);
             let status = Status::new(Code::Unknown, response.cancel_reason.clone());
-            mouth.view.learn_failure("watch", self.user, &status);
-            mouth.cancel(stream);
+            ctx.view.learn_failure("watch", self.user, &status);
+            ctx.cancel(stream);
             return self.again(now);
         }
-        mouth.view.count("watch", How::Done);
+        ctx.view.count("watch", Outcome::Done);
         watch.id = Some(response.watch_id);
         if watch.next_revision == 0 {
             watch.next_revision = revision + 1;
@@ -199,11 +199,11 @@ impl Watcher {
     }
 }
 
-fn create(stream: u64, watch: &mut Watch, mouth: &mut Mouth<'_>) {
+fn create(stream: u64, watch: &mut Watch, ctx: &mut AgentContext<'_>) {
     let request =
         WatchCreateRequest { start_revision: watch.next_revision, ..watch.create.clone() };
     let create = RequestUnion::CreateRequest(request);
-    mouth.send(stream, &WatchRequest { request_union: Some(create) });
+    ctx.send(stream, &WatchRequest { request_union: Some(create) });
 }
 
 impl Agent for Watcher {
@@ -211,39 +211,39 @@ impl Agent for Watcher {
         self.wake_us
     }
 
-    fn wake(&mut self, now: Micros, mouth: &mut Mouth<'_>) {
-        let last = mouth.view.phase == Phase::Last;
+    fn wake(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
+        let last = ctx.view.phase == Phase::Last;
         match self.stream {
             None if last && !self.everything => self.wake_us = None,
-            None => self.open(now, mouth),
+            None => self.open(now, ctx),
             // The watch on all keys stays open to receive the remaining events.
             Some(_) if last && self.everything => self.wake_us = None,
             Some(stream) if last => {
-                mouth.cancel(stream);
+                ctx.cancel(stream);
                 self.stream = None;
                 self.wake_us = None;
             }
-            Some(stream) => self.change(now, stream, mouth),
+            Some(stream) => self.change(now, stream, ctx),
         }
     }
 
-    fn hear(&mut self, now: Micros, call: u64, heard: Heard, mouth: &mut Mouth<'_>) {
+    fn hear(&mut self, now: Micros, call: u64, heard: CallEvent, ctx: &mut AgentContext<'_>) {
         if self.stream != Some(call) {
             return;
         }
         match heard {
-            Heard::Message(message) => {
+            CallEvent::Message(message) => {
                 if let Ok(response) = WatchResponse::decode(message) {
-                    self.message(now, call, response, mouth);
+                    self.message(now, call, response, ctx);
                 }
             }
-            Heard::Reply(result) => {
+            CallEvent::Reply(result) => {
                 if let Err(status) = result {
-                    mouth.view.learn_failure("watch", self.user, &status);
+                    ctx.view.learn_failure("watch", self.user, &status);
                 }
                 self.again(now);
             }
-            Heard::Refused | Heard::Lost => self.again(now),
+            CallEvent::Refused | CallEvent::Lost => self.again(now),
         }
     }
 

@@ -207,8 +207,8 @@ impl<'l, 'a> Load<'l, 'a> {
 
     /// Waits for the next write or the bar, whichever comes first.
     fn wait(&mut self, context: &mut Context<'_>, bar: &Bar<'_, '_>) -> Poll<()> {
-        let room = self.waiting.len() < self.clients.len();
-        let write_us = self.source.next_us().filter(|_| room);
+        let has_capacity = self.waiting.len() < self.clients.len();
+        let write_us = self.source.next_us().filter(|_| has_capacity);
         let Some(at_us) = write_us.into_iter().chain(bar.next_us()).min() else {
             return Poll::Pending;
         };

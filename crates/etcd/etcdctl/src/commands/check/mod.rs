@@ -27,7 +27,7 @@ use report::Report;
 /// How long `perf` writes.
 const DURATION_S: u64 = 60;
 /// The timeout of the clean-up requests.
-const AFTERWARDS_NS: i64 = 30_000_000_000;
+const CLEAN_UP_TIMEOUT_NS: i64 = 30_000_000_000;
 /// The metric that `datascale` reads.
 const MEMORY: &str = "process_resident_memory_bytes";
 /// The megabyte that `datascale` reports in.
@@ -177,7 +177,7 @@ impl<'i, 'a> Test<'i, 'a> {
     /// Deletes the written keys, then compacts and defragments if requested.
     async fn clean_up(&self) -> Result<(), Exit> {
         let (invocation, client) = (self.invocation, &self.clients[0]);
-        let deadline = || Deadline::after_ns(invocation.system, AFTERWARDS_NS);
+        let deadline = || Deadline::after_ns(invocation.system, CLEAN_UP_TIMEOUT_NS);
         let (key, range_end) = self.range();
         let request = DeleteRangeRequest { key, range_end, ..DeleteRangeRequest::default() };
         let deleted: DeleteRangeResponse = client

@@ -27,10 +27,10 @@ use proto::etcdserverpb::{
 };
 use proto::{Code, Metadata, Status, method};
 
-use super::desk::Desk;
-use super::proposals::{To, Waiter};
+use super::context::ServiceContext;
+use super::proposals::{Recipient, Waiter};
 use super::watch::Watch;
-use super::{Answer, Caller, Then, decode, kv, lease, unknown_method};
+use super::{Answer, Caller, Disposition, decode, kv, lease, unknown_method};
 use crate::CallId;
 use crate::body::Body;
 
@@ -46,11 +46,11 @@ enum Ask {
 enum Next {
     Ask(Ask),
     /// Like [`Next::Ask`], but without credentials: clientv3 cleans up with the client's context.
-    AskAsNobody(Ask),
+    RequestWithoutCredentials(Ask),
     /// Opens a watch, replacing the previous one.
     Watch(WatchCreateRequest),
     /// A stream message for the caller.
-    Tell(Bytes),
+    StreamMessage(Bytes),
     /// The final response; `index` is the log entry that it acknowledges, 0 for none.
     End {
         result: Result<Bytes, Status>,
@@ -103,7 +103,7 @@ impl Recipes {
     /// A unary call of Lock or Election.
     pub(super) fn call(
         &mut self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         watch: &mut Watch,
         caller: Caller<'_>,
         method: &str,
@@ -118,28 +118,28 @@ impl Recipes {
             method::election::RESIGN => Box::new(once::Once::resign(decode(body)?)?),
             _ => return Err(unknown_method(method)),
         };
-        let To::Call(call) = caller.to else { return Err(unknown_method(method)) };
-        self.begin(desk, watch, call, caller.metadata.clone(), recipe);
-        Ok(Then::Wait)
+        let Recipient::Call(call) = caller.to else { return Err(unknown_method(method)) };
+        self.begin(ctx, watch, call, caller.metadata.clone(), recipe);
+        Ok(Disposition::Wait)
     }
 
     /// The stream of an election's leaders.
     pub(super) fn observe(
         &mut self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         watch: &mut Watch,
         call: CallId,
         metadata: Metadata,
         request: Bytes,
     ) -> Result<(), Status> {
         let recipe = Box::new(observe::Observe::new(decode(request)?));
-        self.begin(desk, watch, call, metadata, recipe);
+        self.begin(ctx, watch, call, metadata, recipe);
         Ok(())
     }
 
     fn begin(
         &mut self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         watch: &mut Watch,
         call: CallId,
         metadata: Metadata,
@@ -147,42 +147,42 @@ impl Recipes {
     ) {
         let next = recipe.start();
         self.open.insert(call, Open { metadata, recipe });
-        self.follow(desk, watch, call, next);
+        self.follow(ctx, watch, call, next);
     }
 
     pub(super) fn answered(
         &mut self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         watch: &mut Watch,
         call: CallId,
         index: u64,
         result: Result<Body, Status>,
     ) {
-        let result = result.map(|body| desk.with_header(body));
+        let result = result.map(|body| ctx.with_header(body));
         let Some(open) = self.open.get_mut(&call) else { return };
         let next = match result {
             Ok(response) => open.recipe.answered(response, index),
             Err(status) => open.recipe.failed(through_the_client(status)),
         };
-        self.follow(desk, watch, call, next);
+        self.follow(ctx, watch, call, next);
     }
 
     pub(super) fn watched(
         &mut self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         watch: &mut Watch,
         call: CallId,
         mut response: WatchResponse,
     ) {
         let revision = response.header.take().map_or(0, |header| header.revision);
-        response.header = Some(desk.header(revision));
+        response.header = Some(ctx.header(revision));
         let Some(open) = self.open.get_mut(&call) else { return };
         let next = open.recipe.watched(response);
-        self.follow(desk, watch, call, next);
+        self.follow(ctx, watch, call, next);
     }
 
     /// The caller went away.
-    pub(super) fn cancel(&mut self, desk: &mut Desk<'_>, watch: &mut Watch, call: CallId) {
+    pub(super) fn cancel(&mut self, ctx: &mut ServiceContext<'_>, watch: &mut Watch, call: CallId) {
         let Some(open) = self.open.get(&call) else { return };
         let request = match open.recipe.abandoned() {
             Some(Ask::DeleteRange(delete)) => Some(InternalRaftRequest {
@@ -196,7 +196,7 @@ impl Recipes {
         };
         self.end(watch, call);
         if let Some(request) = request {
-            desk.submit(Waiter::Nobody, None, request);
+            ctx.submit(Waiter::NoReply, None, request);
         }
     }
 
@@ -206,25 +206,33 @@ impl Recipes {
         }
     }
 
-    fn follow(&mut self, desk: &mut Desk<'_>, watch: &mut Watch, call: CallId, next: Vec<Next>) {
+    fn follow(
+        &mut self,
+        ctx: &mut ServiceContext<'_>,
+        watch: &mut Watch,
+        call: CallId,
+        next: Vec<Next>,
+    ) {
         for next in next {
             let Some(open) = self.open.get(&call) else { return };
             match next {
                 Next::Ask(ask) => {
                     let metadata = open.metadata.clone();
-                    self.ask(desk, watch, call, &metadata, ask);
+                    self.ask(ctx, watch, call, &metadata, ask);
                 }
-                Next::AskAsNobody(ask) => self.ask(desk, watch, call, &Metadata::default(), ask),
+                Next::RequestWithoutCredentials(ask) => {
+                    self.ask(ctx, watch, call, &Metadata::default(), ask)
+                }
                 Next::Watch(create) => {
-                    watch.replace(desk, call, &open.metadata, &create);
+                    watch.replace(ctx, call, &open.metadata, &create);
                     self.busy = true;
                 }
-                Next::Tell(message) => desk.out.message(call, message),
+                Next::StreamMessage(message) => ctx.out.message(call, message),
                 Next::End { result, index } => {
                     self.end(watch, call);
                     // This also ends a stream.
-                    desk.clients.streams.remove(call);
-                    desk.out.reply(call, result, index);
+                    ctx.clients.streams.remove(call);
+                    ctx.out.reply(call, result, index);
                 }
             }
         }
@@ -232,25 +240,25 @@ impl Recipes {
 
     fn ask(
         &mut self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         watch: &mut Watch,
         call: CallId,
         metadata: &Metadata,
         ask: Ask,
     ) {
         self.busy = true;
-        let caller = Caller { to: To::Recipe(call), metadata };
+        let caller = Caller { to: Recipient::Recipe(call), metadata };
         let answer = match ask {
-            Ask::Grant(grant) => lease::grant(desk, caller, grant),
-            Ask::Range(range) => kv::range(desk, caller, range),
-            Ask::DeleteRange(delete) => kv::delete_range(desk, caller, delete),
-            Ask::Txn(txn) => kv::txn(desk, caller, txn),
+            Ask::Grant(grant) => lease::grant(ctx, caller, grant),
+            Ask::Range(range) => kv::range(ctx, caller, range),
+            Ask::DeleteRange(delete) => kv::delete_range(ctx, caller, delete),
+            Ask::Txn(txn) => kv::txn(ctx, caller, txn),
         };
         match answer {
-            Ok(Then::Answer(body)) => self.answered(desk, watch, call, 0, Ok(body)),
+            Ok(Disposition::Answer(body)) => self.answered(ctx, watch, call, 0, Ok(body)),
             // None of these requests is forwarded to the leader.
-            Ok(Then::Wait | Then::AskLeader(..)) => {}
-            Err(status) => self.answered(desk, watch, call, 0, Err(status)),
+            Ok(Disposition::Wait | Disposition::AskLeader(..)) => {}
+            Err(status) => self.answered(ctx, watch, call, 0, Err(status)),
         }
     }
 }

@@ -44,7 +44,7 @@ impl Observe {
         self.step = Step::Follow;
         let revision = header.as_ref().map_or(0, |header| header.revision);
         let watch = requests::watch(&kv.key, revision + 1);
-        vec![tell(header, kv), Next::Watch(watch)]
+        vec![leader_message(header, kv), Next::Watch(watch)]
     }
 }
 
@@ -84,7 +84,7 @@ impl Recipe for Observe {
                     next.extend(self.look());
                     return next;
                 }
-                Step::Follow => next.push(tell(at, kv)),
+                Step::Follow => next.push(leader_message(at, kv)),
                 Step::Look => {}
             }
         }
@@ -99,8 +99,8 @@ impl Recipe for Observe {
     }
 }
 
-fn tell(header: Option<ResponseHeader>, kv: KeyValue) -> Next {
-    Next::Tell(LeaderResponse { header, kv: Some(kv) }.encode_to_vec().into())
+fn leader_message(header: Option<ResponseHeader>, kv: KeyValue) -> Next {
+    Next::StreamMessage(LeaderResponse { header, kv: Some(kv) }.encode_to_vec().into())
 }
 
 /// The caller gets this error regardless of the cause.

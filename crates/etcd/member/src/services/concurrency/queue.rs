@@ -174,7 +174,7 @@ impl Queue {
         match (&self.goal, &self.step) {
             (Goal::Lock, _) => {
                 self.step = Step::Leave(status);
-                vec![Next::AskAsNobody(ask)]
+                vec![Next::RequestWithoutCredentials(ask)]
             }
             (Goal::Leadership(_), Step::Proclaim) => {
                 self.step = Step::Leave(status);

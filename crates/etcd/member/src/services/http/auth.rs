@@ -4,143 +4,143 @@
 use super::access::{has_root_access, is_v2_auth_enabled, v2_names, v2_role, v2_user};
 use super::job::Op;
 use super::records::{Failure, ROOT, Role, User};
-use super::{Answer, Ask, Http, Page, cluster_id_text};
-use crate::services::desk::Desk;
+use super::{Answer, Ask, Http, HttpResponse, cluster_id_text};
+use crate::services::context::ServiceContext;
 
 const PREFIX: &str = "/v2/auth/";
 
 impl Http {
-    pub(super) fn auth_enable(&mut self, desk: &mut Desk<'_>, ask: &Ask<'_>) -> Answer {
-        if let Some(page) = not_capable(desk) {
+    pub(super) fn auth_enable(&mut self, ctx: &mut ServiceContext<'_>, ask: &Ask<'_>) -> Answer {
+        if let Some(page) = not_capable(ctx) {
             return Some(page);
         }
         let method = ask.request.method.as_str();
         if !matches!(method, "GET" | "PUT" | "DELETE") {
-            return Some(Page::method_not_allowed("GET,PUT,DELETE"));
+            return Some(HttpResponse::method_not_allowed("GET,PUT,DELETE"));
         }
-        if method != "GET" && !has_root_access(desk, ask) {
-            return Some(Page::insufficient_credentials());
+        if method != "GET" && !has_root_access(ctx, ask) {
+            return Some(HttpResponse::insufficient_credentials());
         }
         match method {
             "GET" => {
-                let enabled = is_v2_auth_enabled(desk);
-                auth_page(desk, Ok(Page::json(200, format!("{{\"enabled\":{enabled}}}\n"))))
+                let enabled = is_v2_auth_enabled(ctx);
+                auth_page(ctx, Ok(HttpResponse::json(200, format!("{{\"enabled\":{enabled}}}\n"))))
             }
-            "PUT" => self.auth_job(desk, ask, Op::Enable),
-            _ => self.auth_job(desk, ask, Op::Disable),
+            "PUT" => self.auth_job(ctx, ask, Op::Enable),
+            _ => self.auth_job(ctx, ask, Op::Disable),
         }
     }
 
-    pub(super) fn auth_users(&mut self, desk: &mut Desk<'_>, ask: &Ask<'_>) -> Answer {
-        let name = match admit_auth(desk, ask) {
+    pub(super) fn auth_users(&mut self, ctx: &mut ServiceContext<'_>, ask: &Ask<'_>) -> Answer {
+        let name = match admit_auth(ctx, ask) {
             Ok(name) => name,
             Err(page) => return Some(page),
         };
         match (ask.request.method.as_str(), name) {
             (_, None) => {
-                let page = users_page(desk);
-                auth_page(desk, page)
+                let page = users_page(ctx);
+                auth_page(ctx, page)
             }
             ("GET", Some(name)) => {
-                let page = user_page(desk, &name);
-                auth_page(desk, page)
+                let page = user_page(ctx, &name);
+                auth_page(ctx, page)
             }
-            ("DELETE", Some(name)) => self.auth_job(desk, ask, Op::DeleteUser(name)),
+            ("DELETE", Some(name)) => self.auth_job(ctx, ask, Op::DeleteUser(name)),
             (_, Some(name)) => match read_user(ask, &name) {
-                Ok(user) => self.auth_job(desk, ask, Op::PutUser(user)),
-                Err(text) => auth_page(desk, Ok(Page::message(400, text))),
+                Ok(user) => self.auth_job(ctx, ask, Op::PutUser(user)),
+                Err(text) => auth_page(ctx, Ok(HttpResponse::message(400, text))),
             },
         }
     }
 
-    pub(super) fn auth_roles(&mut self, desk: &mut Desk<'_>, ask: &Ask<'_>) -> Answer {
-        let name = match admit_auth(desk, ask) {
+    pub(super) fn auth_roles(&mut self, ctx: &mut ServiceContext<'_>, ask: &Ask<'_>) -> Answer {
+        let name = match admit_auth(ctx, ask) {
             Ok(name) => name,
             Err(page) => return Some(page),
         };
         match (ask.request.method.as_str(), name) {
             (_, None) => {
-                let page = roles_page(desk);
-                auth_page(desk, page)
+                let page = roles_page(ctx);
+                auth_page(ctx, page)
             }
             ("GET", Some(name)) => {
-                let role = v2_role(desk, &name);
-                auth_page(desk, role.map(|role| line(role.to_json())))
+                let role = v2_role(ctx, &name);
+                auth_page(ctx, role.map(|role| line(role.to_json())))
             }
-            ("DELETE", Some(name)) => self.auth_job(desk, ask, Op::DeleteRole(name)),
+            ("DELETE", Some(name)) => self.auth_job(ctx, ask, Op::DeleteRole(name)),
             (_, Some(name)) => match read_role(ask, &name) {
-                Ok(role) => self.auth_job(desk, ask, Op::PutRole(role)),
-                Err(text) => auth_page(desk, Ok(Page::message(400, text))),
+                Ok(role) => self.auth_job(ctx, ask, Op::PutRole(role)),
+                Err(text) => auth_page(ctx, Ok(HttpResponse::message(400, text))),
             },
         }
     }
 }
 
 /// The checks common to user and role requests. Returns the name in the path, if there is one.
-fn admit_auth(desk: &mut Desk<'_>, ask: &Ask<'_>) -> Result<Option<String>, Page> {
-    if let Some(page) = not_capable(desk) {
+fn admit_auth(ctx: &mut ServiceContext<'_>, ask: &Ask<'_>) -> Result<Option<String>, HttpResponse> {
+    if let Some(page) = not_capable(ctx) {
         return Err(page);
     }
     let rest = ask.target.path.strip_prefix(PREFIX).unwrap_or("");
     let mut pieces = rest.split('/').filter(|piece| !piece.is_empty()).skip(1);
     let (name, more) = (pieces.next().map(str::to_owned), pieces.next());
     if more.is_some() {
-        return Err(Page::message(400, "Invalid path"));
+        return Err(HttpResponse::message(400, "Invalid path"));
     }
     let method = ask.request.method.as_str();
     match name {
-        None if method != "GET" => return Err(Page::method_not_allowed("GET")),
+        None if method != "GET" => return Err(HttpResponse::method_not_allowed("GET")),
         Some(_) if !matches!(method, "GET" | "PUT" | "DELETE") => {
-            return Err(Page::method_not_allowed("GET,PUT,DELETE"));
+            return Err(HttpResponse::method_not_allowed("GET,PUT,DELETE"));
         }
         _ => {}
     }
-    if has_root_access(desk, ask) { Ok(name) } else { Err(Page::insufficient_credentials()) }
+    if has_root_access(ctx, ask) { Ok(name) } else { Err(HttpResponse::insufficient_credentials()) }
 }
 
 /// Until the cluster has a version, etcd does not know the capabilities of all members.
-fn not_capable(desk: &Desk<'_>) -> Option<Page> {
+fn not_capable(ctx: &ServiceContext<'_>) -> Option<HttpResponse> {
     let text = "Not capable of accessing auth feature during rolling upgrades.";
-    desk.state.membership().cluster_version().is_none().then(|| Page::message(500, text))
+    ctx.state.membership().cluster_version().is_none().then(|| HttpResponse::message(500, text))
 }
 
-pub(super) fn auth_page(desk: &Desk<'_>, page: Result<Page, Failure>) -> Answer {
+pub(super) fn auth_page(ctx: &ServiceContext<'_>, page: Result<HttpResponse, Failure>) -> Answer {
     let page = page.unwrap_or_else(|failure| failure.page());
-    Some(page.with("X-Etcd-Cluster-Id", cluster_id_text(desk)))
+    Some(page.with("X-Etcd-Cluster-Id", cluster_id_text(ctx)))
 }
 
 /// Missing roles are omitted; an empty user list is `null`.
-fn users_page(desk: &mut Desk<'_>) -> Result<Page, Failure> {
-    let names = v2_names(desk, "users")?;
+fn users_page(ctx: &mut ServiceContext<'_>) -> Result<HttpResponse, Failure> {
+    let names = v2_names(ctx, "users")?;
     let mut users = Vec::new();
     for name in names {
-        let user = v2_user(desk, &name)?;
+        let user = v2_user(ctx, &name)?;
         let roles = user.roles.iter().flatten();
-        let roles = roles.filter_map(|role| v2_role(desk, role).ok()).collect();
+        let roles = roles.filter_map(|role| v2_role(ctx, role).ok()).collect();
         users.push(user_with_roles(&user, roles));
     }
     Ok(line(format!("{{\"users\":{}}}", list_or_null(&users))))
 }
 
-fn user_page(desk: &mut Desk<'_>, name: &str) -> Result<Page, Failure> {
-    let user = v2_user(desk, name)?;
+fn user_page(ctx: &mut ServiceContext<'_>, name: &str) -> Result<HttpResponse, Failure> {
+    let user = v2_user(ctx, name)?;
     let roles = user.roles.iter().flatten();
-    let roles = roles.map(|role| v2_role(desk, role)).collect::<Result<Vec<Role>, _>>()?;
+    let roles = roles.map(|role| v2_role(ctx, role)).collect::<Result<Vec<Role>, _>>()?;
     Ok(line(user_with_roles(&user, roles)))
 }
 
-fn roles_page(desk: &mut Desk<'_>) -> Result<Page, Failure> {
+fn roles_page(ctx: &mut ServiceContext<'_>) -> Result<HttpResponse, Failure> {
     let mut names = vec![ROOT.to_owned()];
-    names.extend(v2_names(desk, "roles")?);
+    names.extend(v2_names(ctx, "roles")?);
     crate::order::sort(&mut names);
-    let roles = names.iter().map(|name| v2_role(desk, name).map(|role| role.to_json()));
+    let roles = names.iter().map(|name| v2_role(ctx, name).map(|role| role.to_json()));
     let roles = roles.collect::<Result<Vec<String>, _>>()?;
     Ok(line(format!("{{\"roles\":{}}}", list_or_null(&roles))))
 }
 
 /// A JSON response with the trailing newline of Go's encoder.
-pub(super) fn line(json: String) -> Page {
-    Page::json(200, json + "\n")
+pub(super) fn line(json: String) -> HttpResponse {
+    HttpResponse::json(200, json + "\n")
 }
 
 fn list_or_null(items: &[String]) -> String {

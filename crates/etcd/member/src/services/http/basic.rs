@@ -5,75 +5,75 @@ use proto::Profile;
 use proto::etcdserverpb::{AlarmType, RangeRequest, Request};
 
 use super::form::Form;
-use super::{Answer, Ask, Http, Page, Pending};
+use super::{Answer, Ask, Http, HttpResponse, Pending};
 use crate::limits;
-use crate::services::desk::Desk;
-use crate::services::proposals::{To, Waiter};
+use crate::services::context::ServiceContext;
+use crate::services::proposals::{Recipient, Waiter};
 use crate::services::reads::What;
 
 impl Http {
     /// Checks for alarms, then for a leader, then does a quorum read. The read uses v2 in 3.4, and
     /// in 3.5 if v2 is enabled.
-    pub(super) fn health(&mut self, desk: &mut Desk<'_>, ask: &Ask<'_>) -> Answer {
+    pub(super) fn health(&mut self, ctx: &mut ServiceContext<'_>, ask: &Ask<'_>) -> Answer {
         if ask.request.method != "GET" {
-            return Some(Page::method_not_allowed("GET"));
+            return Some(HttpResponse::method_not_allowed("GET"));
         }
         let form = Form::parse(&ask.request, &ask.target).unwrap_or_default();
         let alarms = [(AlarmType::Nospace, "NOSPACE"), (AlarmType::Corrupt, "CORRUPT")];
         for (alarm, name) in alarms {
-            if desk.state.alarms().is_raised(alarm) && !form.has("exclude", name) {
-                return Some(health_page(desk, Some(format!("ALARM {name}"))));
+            if ctx.state.alarms().is_raised(alarm) && !form.has("exclude", name) {
+                return Some(health_page(ctx, Some(format!("ALARM {name}"))));
             }
         }
         // `serializable=true` (since 3.5.3) checks only this member's local store. kubeadm's older
         // probes use it.
         let is_local = form.get("serializable") == Some("true");
-        if is_local && desk.flags.profile >= Profile::V3_6 {
-            return Some(health_page(desk, None));
+        if is_local && ctx.flags.profile >= Profile::V3_6 {
+            return Some(health_page(ctx, None));
         }
-        if desk.raft.leader().is_none() {
-            return Some(health_page(desk, Some("RAFT NO LEADER".into())));
+        if ctx.raft.leader().is_none() {
+            return Some(health_page(ctx, Some("RAFT NO LEADER".into())));
         }
-        let deadline_us = desk.now + limits::HEALTH_TIMEOUT_US;
+        let deadline_us = ctx.now + limits::HEALTH_TIMEOUT_US;
         self.pending.insert(ask.call, Pending::Health { deadline_us });
-        let to = To::Http(ask.call);
-        if desk.flags.profile <= Profile::V3_4 || desk.flags.enable_v2 {
+        let to = Recipient::Http(ask.call);
+        if ctx.flags.profile <= Profile::V3_4 || ctx.flags.enable_v2 {
             let request = Request { method: "QGET".into(), ..Request::default() };
-            desk.submit_v2(Waiter::Client(to), request);
+            ctx.submit_v2(Waiter::Client(to), request);
             return None;
         }
         let range = RangeRequest { keys_only: true, limit: 1, ..RangeRequest::default() };
         // The read has no credentials.
-        desk.read_later(to, What::Range(range, AuthInfo::default()));
+        ctx.read_later(to, What::Range(range, AuthInfo::default()));
         None
     }
 }
 
-pub(super) fn version(desk: &Desk<'_>, ask: &Ask<'_>) -> Page {
+pub(super) fn version(ctx: &ServiceContext<'_>, ask: &Ask<'_>) -> HttpResponse {
     if ask.request.method != "GET" {
-        return Page::method_not_allowed("GET");
+        return HttpResponse::method_not_allowed("GET");
     }
-    let (server, cluster) = (desk.flags.version(), desk.state.membership().cluster_version());
+    let (server, cluster) = (ctx.flags.version(), ctx.state.membership().cluster_version());
     let cluster = cluster.unwrap_or("not_decided");
-    let storage = match desk.flags.profile >= Profile::V3_6 {
-        true => format!(",\"storage\":\"{}\"", desk.state.storage_version()),
+    let storage = match ctx.flags.profile >= Profile::V3_6 {
+        true => format!(",\"storage\":\"{}\"", ctx.state.storage_version()),
         false => String::new(),
     };
     let body = format!("{{\"etcdserver\":\"{server}\",\"etcdcluster\":\"{cluster}\"{storage}}}");
-    Page::json(200, body)
+    HttpResponse::json(200, body)
 }
 
 /// Since 3.5 the response includes the reason.
-pub(super) fn health_page(desk: &mut Desk<'_>, reason: Option<String>) -> Page {
+pub(super) fn health_page(ctx: &mut ServiceContext<'_>, reason: Option<String>) -> HttpResponse {
     let health = reason.is_none();
-    let checks = &mut desk.counters.health_checks;
+    let checks = &mut ctx.counters.health_checks;
     *(if health { &mut checks.successes } else { &mut checks.failures }) += 1;
-    let reason = match desk.flags.profile {
+    let reason = match ctx.flags.profile {
         Profile::V3_3 | Profile::V3_4 => String::new(),
         _ => {
             format!(",\"reason\":{}", v2store::json_string(&reason.unwrap_or_default()))
         }
     };
     let body = format!("{{\"health\":\"{health}\"{reason}}}");
-    if health { Page::text(200, body) } else { Page::error(503, &body) }
+    if health { HttpResponse::text(200, body) } else { HttpResponse::error(503, &body) }
 }

@@ -9,13 +9,13 @@ use proto::http::{Request, header};
 use proto::json::{self, BadValue};
 use proto::{Code, Metadata, Profile, Status, method};
 
-use super::{Page, Pending};
+use super::{HttpResponse, Pending};
 use crate::CallId;
 use crate::services::clients::Kind;
-use crate::services::desk::Desk;
-use crate::services::proposals::To;
+use crate::services::context::ServiceContext;
+use crate::services::proposals::Recipient;
 use crate::services::routes::Services;
-use crate::services::{Caller, Then};
+use crate::services::{Caller, Disposition};
 
 /// Paths below `/v3/`, each with its gRPC method and the release that introduced it.
 const PATHS: [(&str, &str, Profile); 44] = [
@@ -97,63 +97,63 @@ impl Services {
     /// Routes an HTTP request to the gateway or to the other handlers.
     pub(in crate::services) fn http_call(
         &mut self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         call: CallId,
         metadata: &Metadata,
         bytes: Bytes,
     ) {
         let request = Request::decode(bytes.clone()).unwrap_or_default();
-        let path = below(desk.flags.profile, &request.target);
-        let Some(path) = path.filter(|_| desk.flags.grpc_gateway && request.method != "OPTIONS")
+        let path = below(ctx.flags.profile, &request.target);
+        let Some(path) = path.filter(|_| ctx.flags.grpc_gateway && request.method != "OPTIONS")
         else {
-            return self.http.call(desk, call, metadata, bytes);
+            return self.http.call(ctx, call, metadata, bytes);
         };
-        match asked(desk.flags.profile, path, &request, metadata) {
-            Ok(asked) => self.gateway(desk, call, asked),
-            Err(page) => self.http.respond(desk, call, page),
+        match asked(ctx.flags.profile, path, &request, metadata) {
+            Ok(asked) => self.gateway(ctx, call, asked),
+            Err(page) => self.http.respond(ctx, call, page),
         }
     }
 
-    fn gateway(&mut self, desk: &mut Desk<'_>, call: CallId, asked: Asked) {
+    fn gateway(&mut self, ctx: &mut ServiceContext<'_>, call: CallId, asked: Asked) {
         let Asked { method, request, metadata } = asked;
         let (_, output) = json::method(method).unwrap_or_default();
         if method == method::watch::WATCH {
-            return self.watch_in_json(desk, call, metadata, request);
+            return self.watch_in_json(ctx, call, metadata, request);
         }
         let wraps = method == method::lease::LEASE_KEEP_ALIVE;
         self.http.pending.insert(call, Pending::Gateway { output, wraps });
-        let to = To::Http(call);
+        let to = Recipient::Http(call);
         let answer = match wraps {
-            true => Ok(Then::AskLeader(method, request)),
-            false => self.dispatch(desk, Caller { to, metadata: &metadata }, method, request),
+            true => Ok(Disposition::AskLeader(method, request)),
+            false => self.dispatch(ctx, Caller { to, metadata: &metadata }, method, request),
         };
-        self.deliver(desk, to, answer);
+        self.deliver(ctx, to, answer);
     }
 
     /// Sends the response head now, then one line per watch response.
     fn watch_in_json(
         &mut self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         call: CallId,
         metadata: Metadata,
         request: Bytes,
     ) {
-        if !desk.clients.streams.is_http(call) {
+        if !ctx.clients.streams.is_http(call) {
             let status = Status::new(
                 Code::Unimplemented,
                 "a watch whose answer is wanted whole: not in this lab",
             );
-            let page = refusal(desk.flags.profile, &status);
-            return self.http.respond(desk, call, page);
+            let page = refusal(ctx.flags.profile, &status);
+            return self.http.respond(ctx, call, page);
         }
-        let head = Page::json(200, "").with("Transfer-Encoding", "chunked").of_grpc();
-        desk.out.message(call, head.finish().encode_to_vec().into());
-        self.watch.open(desk, call);
-        desk.clients.streams.insert(call, metadata, Kind::Watch);
+        let head = HttpResponse::json(200, "").with("Transfer-Encoding", "chunked").of_grpc();
+        ctx.out.message(call, head.finish().encode_to_vec().into());
+        self.watch.open(ctx, call);
+        ctx.clients.streams.insert(call, metadata, Kind::Watch);
         self.http.in_json.insert(call);
-        if let Err(status) = self.watch.message(desk, call, request) {
-            self.close_stream(desk, call);
-            desk.reply(call, Err(status));
+        if let Err(status) = self.watch.message(ctx, call, request) {
+            self.close_stream(ctx, call);
+            ctx.reply(call, Err(status));
         }
     }
 }
@@ -170,18 +170,18 @@ pub(super) fn answered(
     output: &str,
     wraps: bool,
     result: Result<Bytes, Status>,
-) -> Page {
+) -> HttpResponse {
     match result.map(|bytes| json::from_bytes(output, &bytes)) {
-        Ok(Some(json)) if wraps => Page::json(200, format!("{{\"result\":{json}}}\n"))
+        Ok(Some(json)) if wraps => HttpResponse::json(200, format!("{{\"result\":{json}}}\n"))
             .with("Transfer-Encoding", "chunked")
             .of_grpc(),
-        Ok(json) => Page::json(200, json.unwrap_or_default()).of_grpc(),
+        Ok(json) => HttpResponse::json(200, json.unwrap_or_default()).of_grpc(),
         Err(status) => refusal(profile, &status),
     }
 }
 
-impl Page {
-    fn of_grpc(self) -> Page {
+impl HttpResponse {
+    fn of_grpc(self) -> HttpResponse {
         self.with("Grpc-Metadata-Content-Type", "application/grpc")
     }
 }
@@ -191,7 +191,7 @@ fn asked(
     path: &str,
     request: &Request,
     metadata: &Metadata,
-) -> Result<Asked, Page> {
+) -> Result<Asked, HttpResponse> {
     let is_known = |(known, _, since): &&(&str, &str, Profile)| *known == path && profile >= *since;
     if ABSENT.contains(&path) {
         let status = Status::new(Code::Unimplemented, format!("/v3/{path}: not in this lab"));
@@ -202,7 +202,7 @@ fn asked(
             Profile::V3_6 | Profile::V3_7 => {
                 refusal(profile, &Status::new(Code::NotFound, "Not Found"))
             }
-            _ => Page::error(404, "Not Found"),
+            _ => HttpResponse::error(404, "Not Found"),
         });
     };
     if request.method != "POST" {
@@ -210,7 +210,7 @@ fn asked(
             Profile::V3_6 | Profile::V3_7 => {
                 refusal(profile, &Status::new(Code::Unimplemented, "Method Not Allowed"))
             }
-            _ => Page::error(405, "Method Not Allowed"),
+            _ => HttpResponse::error(405, "Method Not Allowed"),
         });
     }
     let invalid = |text: String| refusal(profile, &Status::new(Code::InvalidArgument, text));
@@ -232,7 +232,7 @@ fn asked(
 }
 
 /// A status in JSON, with the fields and the order of its release.
-fn refusal(profile: Profile, status: &Status) -> Page {
+fn refusal(profile: Profile, status: &Status) -> HttpResponse {
     let http = match status.code {
         Code::Canceled => 408,
         Code::Unknown | Code::Internal | Code::DataLoss => 500,
@@ -254,7 +254,7 @@ fn refusal(profile: Profile, status: &Status) -> Page {
         Profile::V3_5 => format!("{{\"error\":{message},\"code\":{code},\"message\":{message}}}"),
         Profile::V3_6 | Profile::V3_7 => format!("{{\"code\":{code},\"message\":{message}}}"),
     };
-    Page::json(http, body)
+    HttpResponse::json(http, body)
 }
 
 /// The error for an invalid field value: jsonpb's message, or protojson's since 3.6.

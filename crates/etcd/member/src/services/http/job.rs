@@ -13,10 +13,10 @@ use v2store::{Code, Error};
 use super::access::{absent, is_v2_auth_enabled, read_role, read_user};
 use super::auth::{auth_page, line};
 use super::records::{Failure, GUEST, ROOT, Role, User};
-use super::{Answer, Ask, Http, Page, Pending};
+use super::{Answer, Ask, Http, HttpResponse, Pending};
 use crate::CallId;
-use crate::services::desk::Desk;
-use crate::services::proposals::{To, Waiter};
+use crate::services::context::ServiceContext;
+use crate::services::proposals::{Recipient, Waiter};
 use crate::state::{Applied, PERMS};
 
 /// The requested operation.
@@ -46,7 +46,7 @@ enum Stage {
         left: VecDeque<Request>,
         /// How many of them create directories.
         ensuring: usize,
-        page: Page,
+        page: HttpResponse,
     },
 }
 
@@ -101,11 +101,16 @@ impl User {
 }
 
 impl Http {
-    pub(super) fn auth_job(&mut self, desk: &mut Desk<'_>, ask: &Ask<'_>, op: Op) -> Answer {
+    pub(super) fn auth_job(
+        &mut self,
+        ctx: &mut ServiceContext<'_>,
+        ask: &Ask<'_>,
+        op: Op,
+    ) -> Answer {
         let refused = match &op {
-            Op::Enable if is_v2_auth_enabled(desk) => Some((409, "already enabled".into())),
-            Op::Disable if !is_v2_auth_enabled(desk) => Some((409, "already disabled".into())),
-            Op::DeleteUser(name) if is_v2_auth_enabled(desk) && name == ROOT => {
+            Op::Enable if is_v2_auth_enabled(ctx) => Some((409, "already enabled".into())),
+            Op::Disable if !is_v2_auth_enabled(ctx) => Some((409, "already disabled".into())),
+            Op::DeleteUser(name) if is_v2_auth_enabled(ctx) && name == ROOT => {
                 Some((403, "Cannot delete root user while auth is enabled.".into()))
             }
             Op::DeleteRole(name) if name == ROOT => Some((403, root_role_text())),
@@ -113,16 +118,16 @@ impl Http {
             _ => None,
         };
         if let Some((status, text)) = refused {
-            return auth_page(desk, Err(Failure::Auth(status, text)));
+            return auth_page(ctx, Err(Failure::Auth(status, text)));
         }
-        self.auth_next(desk, ask.call, Job { op, stage: Stage::Asking { found: Vec::new() } });
+        self.auth_next(ctx, ask.call, Job { op, stage: Stage::Asking { found: Vec::new() } });
         None
     }
 
     /// Continues the job after one of its requests was applied or failed.
     pub(super) fn auth_step(
         &mut self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         call: CallId,
         mut job: Job,
         done: Result<Applied, Status>,
@@ -144,24 +149,24 @@ impl Http {
                 match result {
                     Err(Failure::V2(error)) if was_ensuring && error.code == Code::NodeExist => {}
                     Err(Failure::V2(error)) if !was_ensuring => {
-                        return self.auth_done(desk, call, Err(job.op.failure(error)));
+                        return self.auth_done(ctx, call, Err(job.op.failure(error)));
                     }
-                    Err(failure) => return self.auth_done(desk, call, Err(failure)),
+                    Err(failure) => return self.auth_done(ctx, call, Err(failure)),
                     Ok(_) => {}
                 }
                 self.auth_ensured |= was_ensuring && *ensuring == 0;
             }
         }
-        self.auth_next(desk, call, job);
+        self.auth_next(ctx, call, job);
     }
 
-    fn auth_next(&mut self, desk: &mut Desk<'_>, call: CallId, mut job: Job) {
+    fn auth_next(&mut self, ctx: &mut ServiceContext<'_>, call: CallId, mut job: Job) {
         if let Stage::Asking { found } = &job.stage {
             if let Some(question) = job.op.question(found) {
                 let request = resource("QGET", &question);
-                return self.auth_submit(desk, call, job, request);
+                return self.auth_submit(ctx, call, job, request);
             }
-            match auth_decide(desk, &job.op, found) {
+            match auth_decide(ctx, &job.op, found) {
                 Ok((writes, page)) => {
                     let mut left = VecDeque::from(writes);
                     let ensuring = if self.auth_ensured { 0 } else { DIRECTORIES.len() };
@@ -170,34 +175,45 @@ impl Http {
                     }
                     job.stage = Stage::Writing { left, ensuring, page };
                 }
-                Err(failure) => return self.auth_done(desk, call, Err(failure)),
+                Err(failure) => return self.auth_done(ctx, call, Err(failure)),
             }
         }
         let Stage::Writing { left, page, .. } = &job.stage else { return };
         match left.front().cloned() {
-            Some(request) => self.auth_submit(desk, call, job, request),
-            None => self.auth_done(desk, call, Ok(page.clone())),
+            Some(request) => self.auth_submit(ctx, call, job, request),
+            None => self.auth_done(ctx, call, Ok(page.clone())),
         }
     }
 
-    fn auth_submit(&mut self, desk: &mut Desk<'_>, call: CallId, job: Job, request: Request) {
+    fn auth_submit(
+        &mut self,
+        ctx: &mut ServiceContext<'_>,
+        call: CallId,
+        job: Job,
+        request: Request,
+    ) {
         self.pending.insert(call, Pending::Auth(Box::new(job)));
-        desk.submit_v2(Waiter::Client(To::Http(call)), request);
+        ctx.submit_v2(Waiter::Client(Recipient::Http(call)), request);
     }
 
-    fn auth_done(&mut self, desk: &mut Desk<'_>, call: CallId, page: Result<Page, Failure>) {
-        if let Some(page) = auth_page(desk, page) {
-            self.respond(desk, call, page);
+    fn auth_done(
+        &mut self,
+        ctx: &mut ServiceContext<'_>,
+        call: CallId,
+        page: Result<HttpResponse, Failure>,
+    ) {
+        if let Some(page) = auth_page(ctx, page) {
+            self.respond(ctx, call, page);
         }
     }
 }
 
 /// Returns the writes to make and the response to send afterwards.
 fn auth_decide(
-    desk: &mut Desk<'_>,
+    ctx: &mut ServiceContext<'_>,
     op: &Op,
     found: &[Result<String, Failure>],
-) -> Result<(Vec<Request>, Page), Failure> {
+) -> Result<(Vec<Request>, HttpResponse), Failure> {
     let last = || found.last().cloned().unwrap_or(Err(Failure::Server));
     match op {
         Op::Enable => {
@@ -211,11 +227,15 @@ fn auth_decide(
                 writes.push(record(&format!("roles/{GUEST}"), guest, false));
             }
             writes.push(record("enabled", "true".into(), true));
-            Ok((writes, Page::json(200, "")))
+            Ok((writes, HttpResponse::json(200, "")))
         }
-        Op::Disable => Ok((vec![record("enabled", "false".into(), true)], Page::json(200, ""))),
-        Op::PutUser(user) => decide_user(desk, user, found),
-        Op::DeleteUser(name) => Ok((vec![deletion(&format!("users/{name}"))], Page::json(200, ""))),
+        Op::Disable => {
+            Ok((vec![record("enabled", "false".into(), true)], HttpResponse::json(200, "")))
+        }
+        Op::PutUser(user) => decide_user(ctx, user, found),
+        Op::DeleteUser(name) => {
+            Ok((vec![deletion(&format!("users/{name}"))], HttpResponse::json(200, "")))
+        }
         Op::PutRole(role) if role.is_change() => {
             let old = read_role(&role.role, last())?;
             let new = old.merge(role)?;
@@ -230,17 +250,19 @@ fn auth_decide(
         Op::PutRole(role) => {
             let json = role.to_json();
             let write = record(&format!("roles/{}", role.role), json.clone(), false);
-            Ok((vec![write], Page { status: 201, ..line(json) }))
+            Ok((vec![write], HttpResponse { status: 201, ..line(json) }))
         }
-        Op::DeleteRole(name) => Ok((vec![deletion(&format!("roles/{name}"))], Page::json(200, ""))),
+        Op::DeleteRole(name) => {
+            Ok((vec![deletion(&format!("roles/{name}"))], HttpResponse::json(200, "")))
+        }
     }
 }
 
 fn decide_user(
-    desk: &mut Desk<'_>,
+    ctx: &mut ServiceContext<'_>,
     user: &User,
     found: &[Result<String, Failure>],
-) -> Result<(Vec<Request>, Page), Failure> {
+) -> Result<(Vec<Request>, HttpResponse), Failure> {
     let path = format!("users/{}", user.user);
     let first = found.first().cloned();
     let is_known = first.as_ref().is_some_and(Result::is_ok);
@@ -248,7 +270,7 @@ fn decide_user(
     if user.is_change() || is_known {
         let old = read_user(&user.user, found.last().cloned().unwrap_or(Err(Failure::Server)))?;
         if !change.password.is_empty() {
-            change.password = hash_v2_password(desk, &change.password);
+            change.password = hash_v2_password(ctx, &change.password);
         }
         let new = old.merge(&change)?;
         if old == new {
@@ -262,16 +284,16 @@ fn decide_user(
         let text = format!("Cannot create user {} with an empty password", user.user);
         return Err(Failure::Auth(400, text));
     }
-    change.password = hash_v2_password(desk, &change.password);
+    change.password = hash_v2_password(ctx, &change.password);
     let new = change.with_root_role();
     let write = record(&path, new.to_json(), false);
     // A user with roles is created without a prior read, and etcd then returns 200 instead of 201.
     let status = if first.is_some() { 201 } else { 200 };
-    Ok((vec![write], Page { status, ..shown(new) }))
+    Ok((vec![write], HttpResponse { status, ..shown(new) }))
 }
 
-fn hash_v2_password(desk: &mut Desk<'_>, password: &str) -> String {
-    ::auth::hash_password(password, desk.flags.bcrypt_cost, desk.requests.ids.draw_16())
+fn hash_v2_password(ctx: &mut ServiceContext<'_>, password: &str) -> String {
+    ::auth::hash_password(password, ctx.flags.bcrypt_cost, ctx.requests.ids.random_bytes())
 }
 
 fn root_role_text() -> String {
@@ -303,6 +325,6 @@ fn deletion(name: &str) -> Request {
     Request { prev_exist: Some(true), ..resource("DELETE", name) }
 }
 
-fn shown(user: User) -> Page {
+fn shown(user: User) -> HttpResponse {
     line(User { password: String::new(), ..user }.to_json())
 }

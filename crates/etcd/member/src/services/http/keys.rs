@@ -7,10 +7,10 @@ use v2store::{Code, Error, Event, KEYS_PREFIX};
 
 use super::access::has_key_access;
 use super::form::Form;
-use super::{Answer, Ask, Http, Page, Pending, cluster_id_text};
+use super::{Answer, Ask, Http, HttpResponse, Pending, cluster_id_text};
 use crate::CallId;
-use crate::services::desk::Desk;
-use crate::services::proposals::{To, Waiter};
+use crate::services::context::ServiceContext;
+use crate::services::proposals::{Recipient, Waiter};
 use crate::state::Applied;
 
 const PREFIX: &str = "/v2/keys";
@@ -19,70 +19,75 @@ const PREFIX: &str = "/v2/keys";
 pub(super) struct Watching {
     pub(super) call: CallId,
     /// The response head of a unary call; a stream has already received it.
-    head: Option<Page>,
+    head: Option<HttpResponse>,
 }
 
 impl Http {
-    pub(super) fn keys(&mut self, desk: &mut Desk<'_>, ask: Ask<'_>) -> Answer {
+    pub(super) fn keys(&mut self, ctx: &mut ServiceContext<'_>, ask: Ask<'_>) -> Answer {
         let method = ask.request.method.as_str();
         if !matches!(method, "HEAD" | "GET" | "PUT" | "POST" | "DELETE") {
-            return Some(Page::method_not_allowed("HEAD,GET,PUT,POST,DELETE"));
+            return Some(HttpResponse::method_not_allowed("HEAD,GET,PUT,POST,DELETE"));
         }
         let parsed = Form::parse(&ask.request, &ask.target)
             .map_err(|text| Error::new(Code::InvalidForm, text, 0))
-            .and_then(|form| parse(&ask, &form, desk.unix_ns()));
+            .and_then(|form| parse(&ask, &form, ctx.unix_ns()));
         let (request, no_value) = match parsed {
             Ok(parsed) => parsed,
-            Err(error) => return Some(key_error(desk, error)),
+            Err(error) => return Some(key_error(ctx, error)),
         };
-        if !has_key_access(desk, &ask, &ask.target.path[PREFIX.len()..], request.recursive) {
+        if !has_key_access(ctx, &ask, &ask.target.path[PREFIX.len()..], request.recursive) {
             let cause = "Insufficient credentials";
-            return Some(key_error(desk, Error::new(Code::Unauthorized, cause, 0)));
+            return Some(key_error(ctx, Error::new(Code::Unauthorized, cause, 0)));
         }
         match request.method.as_str() {
-            "GET" if request.wait => self.key_watch(desk, ask.call, &request),
+            "GET" if request.wait => self.key_watch(ctx, ask.call, &request),
             "GET" | "HEAD" => {
-                let unix_ns = desk.unix_ns();
-                let found = desk.state.get_v2(&request.path, request.recursive, unix_ns);
+                let unix_ns = ctx.unix_ns();
+                let found = ctx.state.get_v2(&request.path, request.recursive, unix_ns);
                 Some(match found {
-                    Ok(event) => key_page(desk, &event, no_value),
-                    Err(error) => key_error(desk, trimmed(error)),
+                    Ok(event) => key_page(ctx, &event, no_value),
+                    Err(error) => key_error(ctx, trimmed(error)),
                 })
             }
             _ => {
-                if request.encoded_len() > desk.flags.max_request_bytes as usize {
+                if request.encoded_len() > ctx.flags.max_request_bytes as usize {
                     // etcd sets no bound here, and would take ten megabytes.
-                    return Some(key_failed(desk, &error::request_too_large()));
+                    return Some(key_failed(ctx, &error::request_too_large()));
                 }
                 self.pending.insert(ask.call, Pending::Key { no_value });
-                desk.submit_v2(Waiter::Client(To::Http(ask.call)), request);
+                ctx.submit_v2(Waiter::Client(Recipient::Http(ask.call)), request);
                 None
             }
         }
     }
 
     /// Starts a watch. A stream gets the response head now, a unary call with the first event.
-    fn key_watch(&mut self, desk: &mut Desk<'_>, call: CallId, request: &Request) -> Answer {
+    fn key_watch(
+        &mut self,
+        ctx: &mut ServiceContext<'_>,
+        call: CallId,
+        request: &Request,
+    ) -> Answer {
         let (path, recursive) = (&request.path, request.recursive);
-        let watch = desk.state.watch_v2(path, recursive, request.stream, request.since);
+        let watch = ctx.state.watch_v2(path, recursive, request.stream, request.since);
         let watch = match watch {
             Ok(watch) => watch,
-            Err(error) => return Some(key_error(desk, trimmed(error))),
+            Err(error) => return Some(key_error(ctx, trimmed(error))),
         };
-        let mut head = key_head(desk, 200, watch.start_index);
-        let is_stream = desk.clients.streams.is_http(call);
+        let mut head = key_head(ctx, 200, watch.start_index);
+        let is_stream = ctx.clients.streams.is_http(call);
         if is_stream {
             let message = head.clone().finish().encode_to_vec().into();
-            desk.out.message(call, message);
+            ctx.out.message(call, message);
         }
         if let Some(event) = watch.event {
             if !is_stream {
                 head.body = line(&event);
                 return Some(head);
             }
-            desk.out.message(call, line(&event).into());
+            ctx.out.message(call, line(&event).into());
             if !request.stream {
-                self.end_stream(desk, call);
+                self.end_stream(ctx, call);
             }
         }
         if let Some(watcher) = watch.watcher {
@@ -93,23 +98,23 @@ impl Http {
     }
 
     /// Sends the events that were just applied to their watchers.
-    pub(in crate::services) fn tell_watchers(&mut self, desk: &mut Desk<'_>) {
-        for notice in desk.state.take_v2_notices() {
+    pub(in crate::services) fn notify_watchers(&mut self, ctx: &mut ServiceContext<'_>) {
+        for notice in ctx.state.take_v2_notices() {
             let Some(watching) = self.watching.get_mut(&notice.watcher) else { continue };
             let call = watching.call;
             let body = line(&notice.event);
             if let Some(mut head) = watching.head.take() {
                 // A unary call gets only the first event, even if it requested a stream.
                 self.watching.remove(&notice.watcher);
-                desk.state.unwatch_v2(notice.watcher);
+                ctx.state.unwatch_v2(notice.watcher);
                 head.body = body;
-                self.respond(desk, call, head);
+                self.respond(ctx, call, head);
                 continue;
             }
-            desk.out.message(call, body.into());
+            ctx.out.message(call, body.into());
             if notice.last {
                 self.watching.remove(&notice.watcher);
-                self.end_stream(desk, call);
+                self.end_stream(ctx, call);
             }
         }
     }
@@ -117,40 +122,40 @@ impl Http {
     /// Responds to an applied write or quorum read.
     pub(super) fn key_applied(
         &mut self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         call: CallId,
         index: u64,
         no_value: bool,
         applied: Applied,
     ) {
         let (page, index) = match applied {
-            Ok(Some(event)) => (key_page(desk, &event, no_value), index),
+            Ok(Some(event)) => (key_page(ctx, &event, no_value), index),
             Ok(None) => {
                 let text = "received response with no Event/Watcher!";
-                (key_error(desk, Error::new(Code::RaftInternal, text, 0)), 0)
+                (key_error(ctx, Error::new(Code::RaftInternal, text, 0)), 0)
             }
-            Err(error) => (key_error(desk, trimmed(error)), 0),
+            Err(error) => (key_error(ctx, trimmed(error)), 0),
         };
-        if desk.clients.streams.is_http(call) {
-            return self.respond(desk, call, page);
+        if ctx.clients.streams.is_http(call) {
+            return self.respond(ctx, call, page);
         }
         let result = Ok(page.finish().encode_to_vec().into());
-        desk.out.reply(call, result, index);
+        ctx.out.reply(call, result, index);
     }
 }
 
 /// The outcome is unknown: error code 300 with etcd's text. An unsent request reports "context
 /// deadline exceeded" in v3, but a plain timeout in v2.
-pub(super) fn key_failed(desk: &Desk<'_>, status: &Status) -> Page {
+pub(super) fn key_failed(ctx: &ServiceContext<'_>, status: &Status) -> HttpResponse {
     let text = match status.message.as_str() {
         "context deadline exceeded" => error::timeout().message,
         text => text.to_owned(),
     };
-    key_error(desk, Error::new(Code::RaftInternal, text, 0))
+    key_error(ctx, Error::new(Code::RaftInternal, text, 0))
 }
 
-fn key_page(desk: &Desk<'_>, event: &Event, no_value: bool) -> Page {
-    let mut page = key_head(desk, if event.is_created() { 201 } else { 200 }, event.etcd_index);
+fn key_page(ctx: &ServiceContext<'_>, event: &Event, no_value: bool) -> HttpResponse {
+    let mut page = key_head(ctx, if event.is_created() { 201 } else { 200 }, event.etcd_index);
     let action = event.action.name();
     page.body = match action {
         "set" | "compareAndSwap" | "create" | "update" if no_value => {
@@ -161,16 +166,16 @@ fn key_page(desk: &Desk<'_>, event: &Event, no_value: bool) -> Page {
     page
 }
 
-fn key_head(desk: &Desk<'_>, status: u32, index: u64) -> Page {
-    Page::json(status, "")
-        .with("X-Etcd-Cluster-Id", cluster_id_text(desk))
+fn key_head(ctx: &ServiceContext<'_>, status: u32, index: u64) -> HttpResponse {
+    HttpResponse::json(status, "")
+        .with("X-Etcd-Cluster-Id", cluster_id_text(ctx))
         .with("X-Etcd-Index", index.to_string())
-        .with("X-Raft-Index", desk.raft.commit().to_string())
-        .with("X-Raft-Term", desk.raft.term().to_string())
+        .with("X-Raft-Index", ctx.raft.commit().to_string())
+        .with("X-Raft-Term", ctx.raft.term().to_string())
 }
 
-fn key_error(desk: &Desk<'_>, error: Error) -> Page {
-    Page::v2_error(&error).with("X-Etcd-Cluster-Id", cluster_id_text(desk))
+fn key_error(ctx: &ServiceContext<'_>, error: Error) -> HttpResponse {
+    HttpResponse::v2_error(&error).with("X-Etcd-Cluster-Id", cluster_id_text(ctx))
 }
 
 fn line(event: &Event) -> String {

@@ -9,66 +9,78 @@ use proto::{Metadata, Status, error, http, method};
 use serde_json::Value;
 
 use super::access::has_root_access;
-use super::{Answer, Ask, Http, Page, Pending, cluster_id_text};
+use super::{Answer, Ask, Http, HttpResponse, Pending, cluster_id_text};
 use crate::MemberInfo;
 use crate::body::Body;
 use crate::order;
-use crate::services::desk::Desk;
-use crate::services::proposals::To;
+use crate::services::context::ServiceContext;
+use crate::services::proposals::Recipient;
 use crate::services::{Caller, cluster};
 use crate::state::json_strings;
 
 const PREFIX: &str = "/v2/members";
 
 impl Http {
-    pub(super) fn members(&mut self, desk: &mut Desk<'_>, ask: &Ask<'_>) -> Answer {
+    pub(super) fn members(&mut self, ctx: &mut ServiceContext<'_>, ask: &Ask<'_>) -> Answer {
         let method = ask.request.method.as_str();
         if !matches!(method, "GET" | "POST" | "DELETE" | "PUT") {
-            return Some(Page::method_not_allowed("GET,POST,DELETE,PUT"));
+            return Some(HttpResponse::method_not_allowed("GET,POST,DELETE,PUT"));
         }
-        if method != "GET" && !has_root_access(desk, ask) {
-            return Some(Page::insufficient_credentials());
+        if method != "GET" && !has_root_access(ctx, ask) {
+            return Some(HttpResponse::insufficient_credentials());
         }
         let answer = match method {
-            "GET" => Ok(members_page(desk, rest(ask))),
-            "POST" => self.add_member(desk, ask),
-            "DELETE" => self.remove_member(desk, ask),
-            _ => self.update_member(desk, ask),
+            "GET" => Ok(members_page(ctx, rest(ask))),
+            "POST" => self.add_member(ctx, ask),
+            "DELETE" => self.remove_member(ctx, ask),
+            _ => self.update_member(ctx, ask),
         };
         match answer {
             Ok(answer) => answer,
             Err(page) => Some(page),
         }
-        .map(|page| page.with("X-Etcd-Cluster-Id", cluster_id_text(desk)))
+        .map(|page| page.with("X-Etcd-Cluster-Id", cluster_id_text(ctx)))
     }
 
-    fn add_member(&mut self, desk: &mut Desk<'_>, ask: &Ask<'_>) -> Result<Answer, Page> {
+    fn add_member(
+        &mut self,
+        ctx: &mut ServiceContext<'_>,
+        ask: &Ask<'_>,
+    ) -> Result<Answer, HttpResponse> {
         let peer_ur_ls = peer_urls(ask)?;
         let request = MemberAddRequest { peer_ur_ls, is_learner: false };
-        let deadline_us = desk.now + desk.flags.request_timeout_us();
+        let deadline_us = ctx.now + ctx.flags.request_timeout_us();
         let pending = Pending::MemberAdd { deadline_us };
-        Ok(self.change_membership(desk, ask, pending, method::cluster::MEMBER_ADD, &request))
+        Ok(self.change_membership(ctx, ask, pending, method::cluster::MEMBER_ADD, &request))
     }
 
-    fn remove_member(&mut self, desk: &mut Desk<'_>, ask: &Ask<'_>) -> Result<Answer, Page> {
+    fn remove_member(
+        &mut self,
+        ctx: &mut ServiceContext<'_>,
+        ask: &Ask<'_>,
+    ) -> Result<Answer, HttpResponse> {
         let id = member_id(ask)?;
-        let deadline_us = desk.now + desk.flags.request_timeout_us();
+        let deadline_us = ctx.now + ctx.flags.request_timeout_us();
         let pending = Pending::MemberRemove { id, deadline_us };
         let request = MemberRemoveRequest { id };
-        Ok(self.change_membership(desk, ask, pending, method::cluster::MEMBER_REMOVE, &request))
+        Ok(self.change_membership(ctx, ask, pending, method::cluster::MEMBER_REMOVE, &request))
     }
 
-    fn update_member(&mut self, desk: &mut Desk<'_>, ask: &Ask<'_>) -> Result<Answer, Page> {
+    fn update_member(
+        &mut self,
+        ctx: &mut ServiceContext<'_>,
+        ask: &Ask<'_>,
+    ) -> Result<Answer, HttpResponse> {
         let (id, peer_ur_ls) = (member_id(ask)?, peer_urls(ask)?);
-        let deadline_us = desk.now + desk.flags.request_timeout_us();
+        let deadline_us = ctx.now + ctx.flags.request_timeout_us();
         let pending = Pending::MemberUpdate { id, deadline_us };
         let request = MemberUpdateRequest { id, peer_ur_ls };
-        Ok(self.change_membership(desk, ask, pending, method::cluster::MEMBER_UPDATE, &request))
+        Ok(self.change_membership(ctx, ask, pending, method::cluster::MEMBER_UPDATE, &request))
     }
 
     fn change_membership(
         &mut self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         ask: &Ask<'_>,
         pending: Pending,
         method: &str,
@@ -76,86 +88,94 @@ impl Http {
     ) -> Answer {
         self.pending.insert(ask.call, pending);
         // This API passes no v3 credentials, so every change is denied while v3 auth is enabled.
-        let caller = Caller { to: To::Http(ask.call), metadata: &Metadata::default() };
+        let caller = Caller { to: Recipient::Http(ask.call), metadata: &Metadata::default() };
         let body = request.encode_to_vec().into();
-        if let Err(status) = cluster::call(desk, caller, method, body) {
-            self.answered(desk, ask.call, Err(status));
+        if let Err(status) = cluster::call(ctx, caller, method, body) {
+            self.answered(ctx, ask.call, Err(status));
         }
         None
     }
 }
 
-pub(super) fn machines(desk: &Desk<'_>, ask: &Ask<'_>) -> Page {
+pub(super) fn machines(ctx: &ServiceContext<'_>, ask: &Ask<'_>) -> HttpResponse {
     if !matches!(ask.request.method.as_str(), "GET" | "HEAD") {
-        return Page::method_not_allowed("GET,HEAD");
+        return HttpResponse::method_not_allowed("GET,HEAD");
     }
-    let members = desk.state.membership().members();
+    let members = ctx.state.membership().members();
     let mut urls: Vec<&str> =
         members.flat_map(|member| &member.client_urls).map(String::as_str).collect();
     order::sort(&mut urls);
-    Page::text(200, urls.join(", "))
+    HttpResponse::text(200, urls.join(", "))
 }
 
-fn members_page(desk: &Desk<'_>, rest: &str) -> Answer {
-    let membership = &desk.state.membership();
+fn members_page(ctx: &ServiceContext<'_>, rest: &str) -> Answer {
+    let membership = &ctx.state.membership();
     Some(match rest {
         "" => {
             let members: Vec<String> = membership.members().map(member_json).collect();
-            Page::json(200, format!("{{\"members\":[{}]}}\n", members.join(",")))
+            HttpResponse::json(200, format!("{{\"members\":[{}]}}\n", members.join(",")))
         }
-        "leader" => match desk.raft.leader().and_then(|id| membership.get(id)) {
-            Some(leader) => Page::json(200, format!("{}\n", member_json(leader))),
-            None => Page::message(503, "During election"),
+        "leader" => match ctx.raft.leader().and_then(|id| membership.get(id)) {
+            Some(leader) => HttpResponse::json(200, format!("{}\n", member_json(leader))),
+            None => HttpResponse::message(503, "During election"),
         },
-        _ => Page::message(404, "Not found"),
+        _ => HttpResponse::message(404, "Not found"),
     })
 }
 
-pub(super) fn member_added(desk: &Desk<'_>, result: Result<Body, Status>) -> Page {
+pub(super) fn member_added(ctx: &ServiceContext<'_>, result: Result<Body, Status>) -> HttpResponse {
     let page = match result {
         Ok(body) => {
             let added = MemberAddResponse::decode(body.bytes.as_slice()).unwrap_or_default();
-            let member = added.member.and_then(|member| desk.state.membership().get(member.id));
+            let member = added.member.and_then(|member| ctx.state.membership().get(member.id));
             let json = member.map(member_json).unwrap_or_default();
-            Page::json(201, format!("{json}\n"))
+            HttpResponse::json(201, format!("{json}\n"))
         }
         Err(status) if status == error::member_exists() => {
-            Page::message(409, "membership: ID exists")
+            HttpResponse::message(409, "membership: ID exists")
         }
         Err(status) => changed_page(&status),
     };
-    page.with("X-Etcd-Cluster-Id", cluster_id_text(desk))
+    page.with("X-Etcd-Cluster-Id", cluster_id_text(ctx))
 }
 
-pub(super) fn member_removed(desk: &Desk<'_>, id: u64, result: Result<Body, Status>) -> Page {
+pub(super) fn member_removed(
+    ctx: &ServiceContext<'_>,
+    id: u64,
+    result: Result<Body, Status>,
+) -> HttpResponse {
     let page = match result {
-        Ok(_) => Page { status: 204, ..Page::default() },
-        Err(status) if status != error::member_not_found() => Page::internal_error(),
-        Err(_) if desk.state.membership().is_removed(id) => {
-            Page::message(410, &format!("Member permanently removed: {id:x}"))
+        Ok(_) => HttpResponse { status: 204, ..HttpResponse::default() },
+        Err(status) if status != error::member_not_found() => HttpResponse::internal_error(),
+        Err(_) if ctx.state.membership().is_removed(id) => {
+            HttpResponse::message(410, &format!("Member permanently removed: {id:x}"))
         }
-        Err(_) => Page::message(404, &format!("No such member: {id:x}")),
+        Err(_) => HttpResponse::message(404, &format!("No such member: {id:x}")),
     };
-    page.with("X-Etcd-Cluster-Id", cluster_id_text(desk))
+    page.with("X-Etcd-Cluster-Id", cluster_id_text(ctx))
 }
 
-pub(super) fn member_updated(desk: &Desk<'_>, id: u64, result: Result<Body, Status>) -> Page {
-    let removed = desk.state.membership().is_removed(id);
+pub(super) fn member_updated(
+    ctx: &ServiceContext<'_>,
+    id: u64,
+    result: Result<Body, Status>,
+) -> HttpResponse {
+    let removed = ctx.state.membership().is_removed(id);
     let page = match result {
-        Ok(_) => Page { status: 204, ..Page::default() },
+        Ok(_) => HttpResponse { status: 204, ..HttpResponse::default() },
         Err(status) if status == error::member_not_found() && !removed => {
-            Page::message(404, &format!("No such member: {id:x}"))
+            HttpResponse::message(404, &format!("No such member: {id:x}"))
         }
         Err(status) => changed_page(&status),
     };
-    page.with("X-Etcd-Cluster-Id", cluster_id_text(desk))
+    page.with("X-Etcd-Cluster-Id", cluster_id_text(ctx))
 }
 
-fn changed_page(status: &Status) -> Page {
+fn changed_page(status: &Status) -> HttpResponse {
     if *status == error::peer_url_exists() {
-        return Page::message(409, "membership: peerURL exists");
+        return HttpResponse::message(409, "membership: peerURL exists");
     }
-    Page::internal_error()
+    HttpResponse::internal_error()
 }
 
 fn member_json(member: &MemberInfo) -> String {
@@ -172,18 +192,18 @@ fn rest<'a>(ask: &'a Ask<'_>) -> &'a str {
     rest.strip_prefix('/').unwrap_or(rest)
 }
 
-fn member_id(ask: &Ask<'_>) -> Result<u64, Page> {
+fn member_id(ask: &Ask<'_>) -> Result<u64, HttpResponse> {
     let text = rest(ask);
     if text.is_empty() {
-        return Err(Page::error(405, "Method Not Allowed"));
+        return Err(HttpResponse::error(405, "Method Not Allowed"));
     }
     let hex = text.bytes().all(|b| b.is_ascii_hexdigit());
     let id = u64::from_str_radix(text, 16).ok().filter(|_| hex);
-    id.ok_or_else(|| Page::message(404, &format!("No such member: {text}")))
+    id.ok_or_else(|| HttpResponse::message(404, &format!("No such member: {text}")))
 }
 
 /// The URLs in a request's JSON, as `types.NewURLs` takes them.
-fn peer_urls(ask: &Ask<'_>) -> Result<Vec<String>, Page> {
+fn peer_urls(ask: &Ask<'_>) -> Result<Vec<String>, HttpResponse> {
     let full = http::header(&ask.request.headers, "Content-Type").unwrap_or("");
     let content_type = match full.split_once(';') {
         Some((content_type, _)) => content_type.trim().to_lowercase(),
@@ -191,9 +211,9 @@ fn peer_urls(ask: &Ask<'_>) -> Result<Vec<String>, Page> {
     };
     if content_type != "application/json" {
         let text = format!("Bad Content-Type {content_type}, accept application/json");
-        return Err(Page::message(415, &text));
+        return Err(HttpResponse::message(415, &text));
     }
-    let bad = |text: String| Page::message(400, &text);
+    let bad = |text: String| HttpResponse::message(400, &text);
     let object: Value = serde_json::from_slice(&ask.request.body).map_err(|error| {
         let eof = error.is_eof();
         bad(if eof { "unexpected end of JSON input".into() } else { error.to_string() })

@@ -8,11 +8,11 @@ use std::fmt::Write as _;
 
 use proto::Profile;
 
-use super::Page;
+use super::HttpResponse;
 use crate::Micros;
 use crate::counters::{BUCKETS, Durations};
 use crate::order;
-use crate::services::desk::Desk;
+use crate::services::context::ServiceContext;
 
 /// gRPC's codes as the counters name them, by number.
 const CODES: [&str; 17] = [
@@ -134,13 +134,13 @@ fn number(value: f64) -> String {
     format!("{digits}e{sign}{:02}", exponent.abs())
 }
 
-pub(super) fn metrics(desk: &Desk<'_>, started_us: Micros) -> Page {
+pub(super) fn metrics(ctx: &ServiceContext<'_>, started_us: Micros) -> HttpResponse {
     let mut families = Families::default();
-    server(desk, &mut families);
-    store(desk, &mut families);
-    traffic(desk, &mut families);
-    calls(desk, &mut families);
-    let counters = &desk.counters;
+    server(ctx, &mut families);
+    store(ctx, &mut families);
+    traffic(ctx, &mut families);
+    calls(ctx, &mut families);
+    let counters = &ctx.counters;
     families.histogram(
         "etcd_disk_wal_fsync_duration_seconds",
         "The latency distributions of fsync called by WAL.",
@@ -156,18 +156,18 @@ pub(super) fn metrics(desk: &Desk<'_>, started_us: Micros) -> Page {
     families.gauge(
         "process_resident_memory_bytes",
         "Resident memory size in bytes.",
-        desk.state.store().size_bytes() + desk.raft.log_bytes(),
+        ctx.state.store().size_bytes() + ctx.raft.log_bytes(),
     );
     families.gauge(
         "process_start_time_seconds",
         "Start time of the process since unix epoch in seconds.",
-        desk.flags.unix_ns(started_us) / 1_000_000_000,
+        ctx.flags.unix_ns(started_us) / 1_000_000_000,
     );
-    Page::new(200, "text/plain; version=0.0.4; charset=utf-8", families.text())
+    HttpResponse::new(200, "text/plain; version=0.0.4; charset=utf-8", families.text())
 }
 
-fn server(desk: &Desk<'_>, families: &mut Families) {
-    let (counters, leader) = (&desk.counters, desk.raft.leader());
+fn server(ctx: &ServiceContext<'_>, families: &mut Families) {
+    let (counters, leader) = (&ctx.counters, ctx.raft.leader());
     families.gauge(
         "etcd_server_has_leader",
         "Whether or not a leader exists. 1 is existence, 0 is not.",
@@ -176,12 +176,12 @@ fn server(desk: &Desk<'_>, families: &mut Families) {
     families.gauge(
         "etcd_server_is_leader",
         "Whether or not this member is a leader. 1 if is, 0 otherwise.",
-        leader == Some(desk.member_id),
+        leader == Some(ctx.member_id),
     );
     families.gauge(
         "etcd_server_is_learner",
         "Whether or not this member is a learner. 1 if is, 0 otherwise.",
-        desk.is_learner(),
+        ctx.is_learner(),
     );
     families.counter(
         "etcd_server_leader_changes_seen_total",
@@ -191,17 +191,17 @@ fn server(desk: &Desk<'_>, families: &mut Families) {
     families.gauge(
         "etcd_server_proposals_committed_total",
         "The total number of consensus proposals committed.",
-        desk.raft.commit(),
+        ctx.raft.commit(),
     );
     families.gauge(
         "etcd_server_proposals_applied_total",
         "The total number of consensus proposals applied.",
-        desk.state.applied(),
+        ctx.state.applied(),
     );
     families.gauge(
         "etcd_server_proposals_pending",
         "The current number of pending proposals to commit.",
-        desk.requests.proposals.pending() as u64,
+        ctx.requests.proposals.pending() as u64,
     );
     families.counter(
         "etcd_server_proposals_failed_total",
@@ -226,9 +226,9 @@ fn server(desk: &Desk<'_>, families: &mut Families) {
     families.gauge(
         "etcd_server_quota_backend_bytes",
         "Current backend storage quota size in bytes.",
-        desk.flags.quota_bytes().unwrap_or(0),
+        ctx.flags.quota_bytes().unwrap_or(0),
     );
-    let version = &desk.flags.version();
+    let version = &ctx.flags.version();
     families.add(
         "etcd_server_version",
         "Which version is running. 1 for 'server_version' label with current version.",
@@ -239,9 +239,9 @@ fn server(desk: &Desk<'_>, families: &mut Families) {
         "etcd_server_id",
         "Server or member ID in hexadecimal format. 1 for 'server_id' label with current ID.",
         "gauge",
-        vec![(format!("{{server_id=\"{:x}\"}}", desk.member_id), 1.0)],
+        vec![(format!("{{server_id=\"{:x}\"}}", ctx.member_id), 1.0)],
     );
-    if let Some(version) = desk.state.membership().cluster_version() {
+    if let Some(version) = ctx.state.membership().cluster_version() {
         let minor = version.rsplit_once('.').map_or(version, |(minor, _)| minor);
         families.add(
             "etcd_cluster_version",
@@ -252,8 +252,8 @@ fn server(desk: &Desk<'_>, families: &mut Families) {
     }
 }
 
-fn store(desk: &Desk<'_>, families: &mut Families) {
-    let (store, counters) = (desk.state.store(), &desk.counters);
+fn store(ctx: &ServiceContext<'_>, families: &mut Families) {
+    let (store, counters) = (ctx.state.store(), &ctx.counters);
     families.gauge(
         "etcd_mvcc_db_total_size_in_bytes",
         "Total size of the underlying database physically allocated in bytes.",
@@ -306,8 +306,8 @@ fn store(desk: &Desk<'_>, families: &mut Families) {
     );
 }
 
-fn traffic(desk: &Desk<'_>, families: &mut Families) {
-    let clients = &desk.counters.client_bytes;
+fn traffic(ctx: &ServiceContext<'_>, families: &mut Families) {
+    let clients = &ctx.counters.client_bytes;
     families.counter(
         "etcd_network_client_grpc_received_bytes_total",
         "The total number of bytes received from grpc clients.",
@@ -319,7 +319,7 @@ fn traffic(desk: &Desk<'_>, families: &mut Families) {
         clients.sent,
     );
     let by_peer = |label: &str, bytes: fn(&crate::counters::Traffic) -> u64| {
-        let peers = desk.counters.peer_bytes.iter();
+        let peers = ctx.counters.peer_bytes.iter();
         peers.map(|(id, of)| (format!("{{{label}=\"{id:x}\"}}"), bytes(of).float())).collect()
     };
     families.add(
@@ -334,9 +334,9 @@ fn traffic(desk: &Desk<'_>, families: &mut Families) {
         "counter",
         by_peer("From", |traffic| traffic.received),
     );
-    if desk.flags.profile >= Profile::V3_5 {
-        let own = desk.member_id;
-        let members = desk.state.membership().members();
+    if ctx.flags.profile >= Profile::V3_5 {
+        let own = ctx.member_id;
+        let members = ctx.state.membership().members();
         let known = members
             .map(|member| (format!("{{Local=\"{own:x}\",Remote=\"{:x}\"}}", member.id), 1.0))
             .collect();
@@ -349,9 +349,9 @@ fn traffic(desk: &Desk<'_>, families: &mut Families) {
     }
 }
 
-fn calls(desk: &Desk<'_>, families: &mut Families) {
+fn calls(ctx: &ServiceContext<'_>, families: &mut Families) {
     let (mut started, mut handled) = (Vec::new(), Vec::new());
-    for (method, calls) in &desk.counters.calls {
+    for (method, calls) in &ctx.counters.calls {
         let (service, name) =
             method.trim_start_matches('/').split_once('/').unwrap_or(("", method));
         // etcd does not count unknown methods.

@@ -30,14 +30,14 @@ use crate::body::Body;
 use crate::state::Applied;
 use crate::{CallId, Micros};
 
-use super::desk::Desk;
+use super::context::ServiceContext;
 use basic::{health_page, version};
 use form::Target;
 use job::Job;
 use keys::{Watching, key_failed};
 use members::{machines, member_added, member_removed, member_updated};
 use metrics::metrics;
-use probes::Findings;
+use probes::ProbeResults;
 use stats::stats;
 
 /// The state of this member's HTTP handlers.
@@ -65,7 +65,7 @@ enum Pending {
     /// A probe that waits for its read.
     Probe {
         deadline_us: Micros,
-        findings: Findings,
+        findings: ProbeResults,
     },
     MemberAdd {
         deadline_us: Micros,
@@ -97,14 +97,14 @@ struct Ask<'a> {
 
 /// An HTTP response under construction.
 #[derive(Clone, Debug, Default)]
-struct Page {
+struct HttpResponse {
     status: u32,
     headers: Vec<Header>,
     body: String,
 }
 
 /// An immediate response, or `None` if it is sent later.
-type Answer = Option<Page>;
+type Answer = Option<HttpResponse>;
 
 impl Http {
     pub(super) fn new(now: Micros) -> Http {
@@ -118,54 +118,54 @@ impl Http {
     }
 }
 
-impl Page {
-    fn new(status: u32, content_type: &str, body: impl Into<String>) -> Page {
-        let page = Page { status, headers: Vec::new(), body: body.into() };
+impl HttpResponse {
+    fn new(status: u32, content_type: &str, body: impl Into<String>) -> HttpResponse {
+        let page = HttpResponse { status, headers: Vec::new(), body: body.into() };
         page.with("Content-Type", content_type)
     }
 
-    fn json(status: u32, body: impl Into<String>) -> Page {
-        Page::new(status, "application/json", body)
+    fn json(status: u32, body: impl Into<String>) -> HttpResponse {
+        HttpResponse::new(status, "application/json", body)
     }
 
-    fn text(status: u32, body: impl Into<String>) -> Page {
-        Page::new(status, "text/plain; charset=utf-8", body)
+    fn text(status: u32, body: impl Into<String>) -> HttpResponse {
+        HttpResponse::new(status, "text/plain; charset=utf-8", body)
     }
 
     /// Go's `http.Error`.
-    fn error(status: u32, text: &str) -> Page {
-        Page::text(status, format!("{text}\n")).with("X-Content-Type-Options", "nosniff")
+    fn error(status: u32, text: &str) -> HttpResponse {
+        HttpResponse::text(status, format!("{text}\n")).with("X-Content-Type-Options", "nosniff")
     }
 
-    fn not_found() -> Page {
-        Page::error(404, "404 page not found")
+    fn not_found() -> HttpResponse {
+        HttpResponse::error(404, "404 page not found")
     }
 
-    fn method_not_allowed(allowed: &str) -> Page {
-        Page::error(405, "Method Not Allowed").with("Allow", allowed)
+    fn method_not_allowed(allowed: &str) -> HttpResponse {
+        HttpResponse::error(405, "Method Not Allowed").with("Allow", allowed)
     }
 
     /// `httptypes.HTTPError`.
-    fn message(status: u32, message: &str) -> Page {
-        Page::json(status, format!("{{\"message\":{}}}", v2store::json_string(message)))
+    fn message(status: u32, message: &str) -> HttpResponse {
+        HttpResponse::json(status, format!("{{\"message\":{}}}", v2store::json_string(message)))
     }
 
     /// The response for an error that the handler does not recognise.
-    fn internal_error() -> Page {
-        Page::message(500, "Internal Server Error")
+    fn internal_error() -> HttpResponse {
+        HttpResponse::message(500, "Internal Server Error")
     }
 
-    fn insufficient_credentials() -> Page {
-        Page::message(401, "Insufficient credentials")
+    fn insufficient_credentials() -> HttpResponse {
+        HttpResponse::message(401, "Insufficient credentials")
     }
 
     /// The response that `v2error` writes.
-    fn v2_error(error: &v2store::Error) -> Page {
-        let page = Page::json(error.code.status(), format!("{}\n", error.to_json()));
+    fn v2_error(error: &v2store::Error) -> HttpResponse {
+        let page = HttpResponse::json(error.code.status(), format!("{}\n", error.to_json()));
         page.with("X-Etcd-Index", error.index.to_string())
     }
 
-    fn with(mut self, name: &str, value: impl Into<String>) -> Page {
+    fn with(mut self, name: &str, value: impl Into<String>) -> HttpResponse {
         self.headers.push(Header::new(name, value));
         self
     }
@@ -188,31 +188,31 @@ impl Http {
     /// A call, or the one request of a stream.
     pub(super) fn call(
         &mut self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         call: CallId,
         metadata: &Metadata,
         bytes: Bytes,
     ) {
         let Ok(request) = Request::decode(bytes) else {
-            return self.respond(desk, call, Page::error(400, "400 Bad Request"));
+            return self.respond(ctx, call, HttpResponse::error(400, "400 Bad Request"));
         };
         let is_head = request.method == "HEAD";
         let Some(target) = Target::parse(&request.target) else {
-            return self.respond(desk, call, Page::text(400, "400 Bad Request"));
+            return self.respond(ctx, call, HttpResponse::text(400, "400 Bad Request"));
         };
-        let answer = self.route(desk, Ask { call, metadata, request, target });
+        let answer = self.route(ctx, Ask { call, metadata, request, target });
         if let Some(mut page) = answer {
             if is_head {
                 page.body.clear();
             }
-            self.respond(desk, call, page);
+            self.respond(ctx, call, page);
         }
     }
 
     /// etcd's two muxes: the base endpoints and those of API v2.
-    fn route(&mut self, desk: &mut Desk<'_>, ask: Ask<'_>) -> Answer {
+    fn route(&mut self, ctx: &mut ServiceContext<'_>, ask: Ask<'_>) -> Answer {
         if ask.request.method == "OPTIONS" {
-            return Some(Page { status: 200, ..Page::default() });
+            return Some(HttpResponse { status: 200, ..HttpResponse::default() });
         }
         if let Some(page) = redirect(&ask.target) {
             return Some(page);
@@ -222,60 +222,60 @@ impl Http {
             path.strip_prefix(prefix).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
         };
         match path.as_str() {
-            "/version" if !ask.metadata.at_metrics => Some(version(desk, &ask)),
-            "/health" => self.health(desk, &ask),
-            "/metrics" => Some(metrics(desk, self.started_us)),
-            _ if desk.flags.profile >= Profile::V3_6 && (below("/livez") || below("/readyz")) => {
-                self.probe(desk, &ask)
+            "/version" if !ask.metadata.at_metrics => Some(version(ctx, &ask)),
+            "/health" => self.health(ctx, &ask),
+            "/metrics" => Some(metrics(ctx, self.started_us)),
+            _ if ctx.flags.profile >= Profile::V3_6 && (below("/livez") || below("/readyz")) => {
+                self.probe(ctx, &ask)
             }
-            _ if !desk.flags.enable_v2 || ask.metadata.at_metrics => Some(Page::not_found()),
-            _ if below("/v2/keys") => self.keys(desk, ask),
-            _ if below("/v2/members") => self.members(desk, &ask),
-            "/v2/machines" => Some(machines(desk, &ask)),
+            _ if !ctx.flags.enable_v2 || ask.metadata.at_metrics => Some(HttpResponse::not_found()),
+            _ if below("/v2/keys") => self.keys(ctx, ask),
+            _ if below("/v2/members") => self.members(ctx, &ask),
+            "/v2/machines" => Some(machines(ctx, &ask)),
             "/v2/stats/self" | "/v2/stats/store" | "/v2/stats/leader" => {
-                Some(stats(desk, &ask, self.started_us))
+                Some(stats(ctx, &ask, self.started_us))
             }
-            "/v2/auth/enable" => self.auth_enable(desk, &ask),
-            _ if below("/v2/auth/users") => self.auth_users(desk, &ask),
-            _ if below("/v2/auth/roles") => self.auth_roles(desk, &ask),
-            _ => Some(Page::not_found()),
+            "/v2/auth/enable" => self.auth_enable(ctx, &ask),
+            _ if below("/v2/auth/users") => self.auth_users(ctx, &ask),
+            _ if below("/v2/auth/roles") => self.auth_roles(ctx, &ask),
+            _ => Some(HttpResponse::not_found()),
         }
     }
 
     /// Sends a complete response.
-    fn respond(&mut self, desk: &mut Desk<'_>, call: CallId, page: Page) {
+    fn respond(&mut self, ctx: &mut ServiceContext<'_>, call: CallId, page: HttpResponse) {
         self.pending.remove(&call);
         let response = page.finish().encode_to_vec().into();
-        if !desk.clients.streams.is_http(call) {
-            return desk.reply(call, Ok(response));
+        if !ctx.clients.streams.is_http(call) {
+            return ctx.reply(call, Ok(response));
         }
-        desk.out.message(call, response);
-        self.end_stream(desk, call);
+        ctx.out.message(call, response);
+        self.end_stream(ctx, call);
     }
 
-    fn end_stream(&mut self, desk: &mut Desk<'_>, call: CallId) {
-        desk.clients.streams.remove(call);
-        self.cancel(desk, call);
-        desk.reply(call, Ok(Bytes::new()));
+    fn end_stream(&mut self, ctx: &mut ServiceContext<'_>, call: CallId) {
+        ctx.clients.streams.remove(call);
+        self.cancel(ctx, call);
+        ctx.reply(call, Ok(Bytes::new()));
     }
 
     /// Handles the applied v2 entry of a call.
     pub(super) fn applied(
         &mut self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         call: CallId,
         index: u64,
         applied: Applied,
     ) {
         match self.pending.remove(&call) {
             Some(Pending::Key { no_value }) => {
-                self.key_applied(desk, call, index, no_value, applied)
+                self.key_applied(ctx, call, index, no_value, applied)
             }
             Some(Pending::Health { .. }) => {
-                let page = health_page(desk, applied.err().map(|e| format!("QGET ERROR:{e}")));
-                self.respond(desk, call, page);
+                let page = health_page(ctx, applied.err().map(|e| format!("QGET ERROR:{e}")));
+                self.respond(ctx, call, page);
             }
-            Some(Pending::Auth(job)) => self.auth_step(desk, call, *job, Ok(applied)),
+            Some(Pending::Auth(job)) => self.auth_step(ctx, call, *job, Ok(applied)),
             _ => {}
         }
     }
@@ -283,7 +283,7 @@ impl Http {
     /// Handles any other result of a call: a membership change, a read or a timeout.
     pub(super) fn answered(
         &mut self,
-        desk: &mut Desk<'_>,
+        ctx: &mut ServiceContext<'_>,
         call: CallId,
         result: Result<Body, Status>,
     ) {
@@ -291,10 +291,10 @@ impl Http {
             None => return,
             Some(Pending::Key { .. }) => match result {
                 Ok(_) => return,
-                Err(status) => key_failed(desk, &status),
+                Err(status) => key_failed(ctx, &status),
             },
             Some(Pending::Health { .. }) => {
-                health_page(desk, of_health(result).err().map(|e| format!("RANGE ERROR:{e}")))
+                health_page(ctx, of_health(result).err().map(|e| format!("RANGE ERROR:{e}")))
             }
             Some(Pending::Probe { findings, .. }) => {
                 findings.close(of_health(result).map_err(|status| status.to_string()))
@@ -307,22 +307,22 @@ impl Http {
                     }
                     result => result,
                 };
-                let result = result.map(|body| desk.with_header(body));
-                gateway::answered(desk.flags.profile, output, wraps, result)
+                let result = result.map(|body| ctx.with_header(body));
+                gateway::answered(ctx.flags.profile, output, wraps, result)
             }
             Some(Pending::Auth(job)) => match result {
                 Ok(_) => return,
-                Err(status) => return self.auth_step(desk, call, *job, Err(status)),
+                Err(status) => return self.auth_step(ctx, call, *job, Err(status)),
             },
-            Some(Pending::MemberAdd { .. }) => member_added(desk, result),
-            Some(Pending::MemberRemove { id, .. }) => member_removed(desk, id, result),
-            Some(Pending::MemberUpdate { id, .. }) => member_updated(desk, id, result),
+            Some(Pending::MemberAdd { .. }) => member_added(ctx, result),
+            Some(Pending::MemberRemove { id, .. }) => member_removed(ctx, id, result),
+            Some(Pending::MemberUpdate { id, .. }) => member_updated(ctx, id, result),
         };
-        self.respond(desk, call, page);
+        self.respond(ctx, call, page);
     }
 
     /// Fails the calls whose deadline has passed.
-    pub(super) fn tick(&mut self, desk: &mut Desk<'_>) {
+    pub(super) fn tick(&mut self, ctx: &mut ServiceContext<'_>) {
         let over: Vec<CallId> = self
             .pending
             .iter()
@@ -331,14 +331,14 @@ impl Http {
                 | Pending::Probe { deadline_us, .. }
                 | Pending::MemberAdd { deadline_us }
                 | Pending::MemberRemove { deadline_us, .. }
-                | Pending::MemberUpdate { deadline_us, .. } => *deadline_us <= desk.now,
+                | Pending::MemberUpdate { deadline_us, .. } => *deadline_us <= ctx.now,
                 Pending::Key { .. } | Pending::Auth(_) | Pending::Gateway { .. } => false,
             })
             .map(|(call, _)| *call)
             .collect();
         for call in over {
-            desk.requests.cancel(call);
-            self.answered(desk, call, Err(proto::error::timeout()));
+            ctx.requests.cancel(call);
+            self.answered(ctx, call, Err(proto::error::timeout()));
         }
     }
 
@@ -348,7 +348,7 @@ impl Http {
     }
 
     /// The client went away.
-    pub(super) fn cancel(&mut self, desk: &mut Desk<'_>, call: CallId) {
+    pub(super) fn cancel(&mut self, ctx: &mut ServiceContext<'_>, call: CallId) {
         self.pending.remove(&call);
         self.in_json.remove(&call);
         let gone: Vec<u64> = self
@@ -357,13 +357,13 @@ impl Http {
             .map(|(watcher, _)| watcher)
             .collect();
         for watcher in gone {
-            desk.state.unwatch_v2(watcher);
+            ctx.state.unwatch_v2(watcher);
         }
     }
 }
 
-fn cluster_id_text(desk: &Desk<'_>) -> String {
-    format!("{:x}", desk.cluster_id)
+fn cluster_id_text(ctx: &ServiceContext<'_>) -> String {
+    format!("{:x}", ctx.cluster_id)
 }
 
 /// With auth enabled, a denied read still shows that the member is healthy.
@@ -376,7 +376,7 @@ fn of_health(read: Result<Body, Status>) -> Result<(), Status> {
 }
 
 /// Redirects a non-canonical path to its cleaned form, as Go's mux does.
-fn redirect(target: &Target) -> Option<Page> {
+fn redirect(target: &Target) -> Option<HttpResponse> {
     let mut clean = v2store::clean_path(&target.path);
     if target.path.ends_with('/') && clean != "/" {
         clean.push('/');
@@ -389,5 +389,5 @@ fn redirect(target: &Target) -> Option<Page> {
     let link = location.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
     let link = link.replace('"', "&#34;").replace('\'', "&#39;");
     let body = format!("<a href=\"{link}\">Moved Permanently</a>.\n\n");
-    Some(Page::new(301, "text/html; charset=utf-8", body).with("Location", location))
+    Some(HttpResponse::new(301, "text/html; charset=utf-8", body).with("Location", location))
 }

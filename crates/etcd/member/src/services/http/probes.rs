@@ -7,26 +7,26 @@ use auth::AuthInfo;
 use proto::etcdserverpb::{AlarmType, RangeRequest};
 
 use super::form::Form;
-use super::{Answer, Ask, Http, Page, Pending};
-use crate::services::desk::Desk;
-use crate::services::proposals::To;
+use super::{Answer, Ask, Http, HttpResponse, Pending};
+use crate::services::context::ServiceContext;
+use crate::services::proposals::Recipient;
 use crate::services::reads::What;
 
 const LIVEZ: [&str; 1] = [LOCAL_READ];
-const READYZ: [&str; 4] = ["data_corruption", LOCAL_READ, AGREED_READ, "non_learner"];
+const READYZ: [&str; 4] = ["data_corruption", LOCAL_READ, LINEARIZABLE_READ, "non_learner"];
 const LOCAL_READ: &str = "serializable_read";
-const AGREED_READ: &str = "linearizable_read";
+const LINEARIZABLE_READ: &str = "linearizable_read";
 
 /// One line per check, with a position reserved for the asynchronous one.
 #[derive(Debug, Default)]
-pub(super) struct Findings {
+pub(super) struct ProbeResults {
     lines: String,
-    /// Where the line of [`AGREED_READ`] belongs.
+    /// Where the line of [`LINEARIZABLE_READ`] belongs.
     open_at: Option<usize>,
     verbose: bool,
 }
 
-impl Findings {
+impl ProbeResults {
     fn line(check: &str, result: Result<(), String>) -> String {
         match result {
             Ok(()) => format!("[+]{check} ok\n"),
@@ -35,58 +35,58 @@ impl Findings {
     }
 
     /// Adds the result of the linearizable read and builds the response.
-    pub(super) fn close(mut self, result: Result<(), String>) -> Page {
+    pub(super) fn close(mut self, result: Result<(), String>) -> HttpResponse {
         if let Some(at) = self.open_at {
-            self.lines.insert_str(at, &Self::line(AGREED_READ, result));
+            self.lines.insert_str(at, &Self::line(LINEARIZABLE_READ, result));
         }
         if self.lines.contains("[-]") {
-            return Page::error(503, &self.lines);
+            return HttpResponse::error(503, &self.lines);
         }
         let details = if self.verbose { self.lines } else { String::new() };
-        Page::text(200, details + "ok\n").with("X-Content-Type-Options", "nosniff")
+        HttpResponse::text(200, details + "ok\n").with("X-Content-Type-Options", "nosniff")
     }
 }
 
 impl Http {
     /// `/livez`, `/readyz`, or one of their checks by name.
-    pub(super) fn probe(&mut self, desk: &mut Desk<'_>, ask: &Ask<'_>) -> Answer {
+    pub(super) fn probe(&mut self, ctx: &mut ServiceContext<'_>, ask: &Ask<'_>) -> Answer {
         let path = &ask.target.path;
         let (kind, one) = path[1..].split_once('/').unwrap_or((&path[1..], ""));
         let all: &[&str] = if kind == "livez" { &LIVEZ } else { &READYZ };
         if !one.is_empty() && !all.contains(&one) {
-            return Some(Page::not_found());
+            return Some(HttpResponse::not_found());
         }
         if ask.request.method != "GET" {
-            return Some(Page::method_not_allowed("GET"));
+            return Some(HttpResponse::method_not_allowed("GET"));
         }
         let form = Form::parse(&ask.request, &ask.target).unwrap_or_default();
         let mut findings =
-            Findings { verbose: form.get("verbose").is_some(), ..Findings::default() };
+            ProbeResults { verbose: form.get("verbose").is_some(), ..ProbeResults::default() };
         let wanted = |check: &&&str| match one {
             "" => !form.has("exclude", check),
             one => **check == one,
         };
         for check in all.iter().filter(wanted) {
-            if *check == AGREED_READ {
+            if *check == LINEARIZABLE_READ {
                 findings.open_at = Some(findings.lines.len());
                 continue;
             }
-            let corrupt = desk.state.alarms().is_raised(AlarmType::Corrupt);
+            let corrupt = ctx.state.alarms().is_raised(AlarmType::Corrupt);
             let result = match *check {
                 "data_corruption" if corrupt => Err("alarm activated: CORRUPT".into()),
-                "non_learner" if desk.is_learner() => Err("not supported for learner".into()),
+                "non_learner" if ctx.is_learner() => Err("not supported for learner".into()),
                 _ => Ok(()),
             };
-            findings.lines += &Findings::line(check, result);
+            findings.lines += &ProbeResults::line(check, result);
         }
         if findings.open_at.is_none() {
             return Some(findings.close(Ok(())));
         }
-        let deadline_us = desk.now + desk.flags.request_timeout_us();
+        let deadline_us = ctx.now + ctx.flags.request_timeout_us();
         self.pending.insert(ask.call, Pending::Probe { deadline_us, findings });
         let range = RangeRequest { keys_only: true, limit: 1, ..RangeRequest::default() };
         // etcd does this read as root.
-        desk.read_later(To::Http(ask.call), What::Range(range, AuthInfo::default()));
+        ctx.read_later(Recipient::Http(ask.call), What::Range(range, AuthInfo::default()));
         None
     }
 }

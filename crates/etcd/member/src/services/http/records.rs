@@ -7,7 +7,7 @@
 use serde_json::Value;
 use v2store::json_string;
 
-use super::Page;
+use super::HttpResponse;
 use crate::order;
 use crate::state::json_strings;
 
@@ -52,11 +52,11 @@ pub(super) enum Failure {
 }
 
 impl Failure {
-    pub(super) fn page(&self) -> Page {
+    pub(super) fn page(&self) -> HttpResponse {
         match self {
-            Failure::Auth(status, text) => Page::message(*status, &format!("auth: {text}")),
-            Failure::V2(error) => Page::v2_error(error),
-            Failure::Server => Page::internal_error(),
+            Failure::Auth(status, text) => HttpResponse::message(*status, &format!("auth: {text}")),
+            Failure::V2(error) => HttpResponse::v2_error(error),
+            Failure::Server => HttpResponse::internal_error(),
         }
     }
 }

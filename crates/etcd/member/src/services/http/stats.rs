@@ -2,53 +2,53 @@
 //! (`etcdserver/api/v2stats`). Left out: rates, which are not integers, and follower latencies,
 //! which measure stream writes and are zero in virtual time.
 
-use super::{Ask, Page};
+use super::{Ask, HttpResponse};
 use crate::Micros;
-use crate::services::desk::Desk;
+use crate::services::context::ServiceContext;
 
 /// Go's zero time.
 const NEVER: &str = "0001-01-01T00:00:00Z";
 
-pub(super) fn stats(desk: &Desk<'_>, ask: &Ask<'_>, started_us: Micros) -> Page {
+pub(super) fn stats(ctx: &ServiceContext<'_>, ask: &Ask<'_>, started_us: Micros) -> HttpResponse {
     if ask.request.method != "GET" {
-        return Page::method_not_allowed("GET");
+        return HttpResponse::method_not_allowed("GET");
     }
     match ask.target.path.as_str() {
-        "/v2/stats/store" => Page::json(200, desk.state.v2().stats_json()),
-        "/v2/stats/self" => Page::json(200, self_stats(desk, started_us)),
-        _ if !desk.raft.is_leader() => Page::message(403, "not current leader"),
-        _ => Page::json(200, leader_stats(desk)),
+        "/v2/stats/store" => HttpResponse::json(200, ctx.state.v2().stats_json()),
+        "/v2/stats/self" => HttpResponse::json(200, self_stats(ctx, started_us)),
+        _ if !ctx.raft.is_leader() => HttpResponse::message(403, "not current leader"),
+        _ => HttpResponse::json(200, leader_stats(ctx)),
     }
 }
 
-fn self_stats(desk: &Desk<'_>, started_us: Micros) -> String {
-    let state = if desk.raft.is_leader() { "StateLeader" } else { "StateFollower" };
-    let time = |at: Micros| v2store::format_time(desk.flags.unix_ns(at));
-    let since = desk.leader_elected_us;
-    let leader = match desk.raft.leader() {
-        Some(id) => (format!("{id:x}"), duration(desk.now.saturating_sub(since)), time(since)),
+fn self_stats(ctx: &ServiceContext<'_>, started_us: Micros) -> String {
+    let state = if ctx.raft.is_leader() { "StateLeader" } else { "StateFollower" };
+    let time = |at: Micros| v2store::format_time(ctx.flags.unix_ns(at));
+    let since = ctx.leader_elected_us;
+    let leader = match ctx.raft.leader() {
+        Some(id) => (format!("{id:x}"), duration(ctx.now.saturating_sub(since)), time(since)),
         None => (String::new(), "2562047h47m16.854775807s".into(), NEVER.into()),
     };
-    let sent: u64 = desk.raft.appends_sent().values().sum();
+    let sent: u64 = ctx.raft.appends_sent().values().sum();
     format!(
         "{{\"name\":{},\"id\":\"{:x}\",\"state\":\"{state}\",\"startTime\":\"{}\",\
          \"leaderInfo\":{{\"leader\":\"{}\",\"uptime\":\"{}\",\"startTime\":\"{}\"}},\
          \"recvAppendRequestCnt\":{},\"sendAppendRequestCnt\":{sent}}}",
-        v2store::json_string(&desk.flags.name),
-        desk.member_id,
+        v2store::json_string(&ctx.flags.name),
+        ctx.member_id,
         time(started_us),
         leader.0,
         leader.1,
         leader.2,
-        desk.raft.appends_received(),
+        ctx.raft.appends_received(),
     )
 }
 
-fn leader_stats(desk: &Desk<'_>) -> String {
-    let others = desk.state.membership().members().filter(|member| member.id != desk.member_id);
+fn leader_stats(ctx: &ServiceContext<'_>) -> String {
+    let others = ctx.state.membership().members().filter(|member| member.id != ctx.member_id);
     let mut followers: Vec<String> = others
         .map(|member| {
-            let success = desk.raft.appends_sent().get(&member.id).copied().unwrap_or(0);
+            let success = ctx.raft.appends_sent().get(&member.id).copied().unwrap_or(0);
             // Until the first sample, etcd's minimum is 1<<63 as a float.
             let minimum = if success == 0 { "9223372036854776000" } else { "0" };
             format!(
@@ -60,7 +60,7 @@ fn leader_stats(desk: &Desk<'_>) -> String {
         })
         .collect();
     crate::order::sort(&mut followers);
-    format!("{{\"leader\":\"{:x}\",\"followers\":{{{}}}}}", desk.member_id, followers.join(","))
+    format!("{{\"leader\":\"{:x}\",\"followers\":{{{}}}}}", ctx.member_id, followers.join(","))
 }
 
 /// Go's `Duration.String`. Like `time.Since`, it saturates at about 292 years.

@@ -17,12 +17,12 @@ const WINDOW_REVISIONS: u32 = 1 << 24;
 
 pub(super) struct Linearizable {
     checker: kv::Checker,
-    told: usize,
+    reported: usize,
 }
 
 impl Default for Linearizable {
     fn default() -> Self {
-        Linearizable { checker: kv::Checker::new(WINDOW_REVISIONS), told: 0 }
+        Linearizable { checker: kv::Checker::new(WINDOW_REVISIONS), reported: 0 }
     }
 }
 
@@ -77,8 +77,8 @@ impl Linearizable {
     }
 
     pub(super) fn take_new(&mut self) -> Vec<(&'static str, String)> {
-        let new = &self.checker.violations()[self.told..];
-        self.told += new.len();
+        let new = &self.checker.violations()[self.reported..];
+        self.reported += new.len();
         new.iter().map(|text| (NAME, text.clone())).collect()
     }
 

@@ -87,7 +87,7 @@ pub(crate) enum Seen<'a> {
         message: &'a Bytes,
     },
     /// A trace from a member.
-    Told {
+    Traced {
         member: u16,
         trace: &'a Trace,
     },
@@ -186,7 +186,7 @@ impl Clients {
         }
     }
 
-    fn tell(&mut self, now: Micros, what: &What<'_>, found: &mut Vec<(&'static str, String)>) {
+    fn dispatch(&mut self, now: Micros, what: &What<'_>, found: &mut Vec<(&'static str, String)>) {
         let replay = self.linearizable.replay();
         for property in &mut self.properties {
             let name = property.name();
@@ -214,7 +214,7 @@ impl Clients {
             self.applied = index;
             self.entries += 1;
             if entry.data.is_empty() {
-                self.tell(now, &What::AppliedEmpty, found);
+                self.dispatch(now, &What::AppliedEmpty, found);
             }
             if entry.data.is_empty() || entry.refused {
                 continue;
@@ -223,7 +223,7 @@ impl Clients {
             if let Some(request) = wire::entry(&request) {
                 self.linearizable.applied(request, index);
             }
-            self.tell(now, &What::Applied(&request), found);
+            self.dispatch(now, &What::Applied(&request), found);
         }
     }
 }
@@ -247,42 +247,42 @@ impl Judge for Clients {
                     request: wire::request(method, request),
                 };
                 self.linearizable.asked(now, &asked);
-                self.tell(now, &What::Asked(&asked), &mut found);
+                self.dispatch(now, &What::Asked(&asked), &mut found);
                 self.open.insert(call, asked);
             }
             Seen::Answered { call, result } => match self.open.remove(&call) {
                 Some(asked) => {
                     self.linearizable.answered(now, &asked, result);
-                    self.tell(now, &What::Answered(&asked, result), &mut found);
+                    self.dispatch(now, &What::Answered(&asked, result), &mut found);
                 }
-                None => self.tell(now, &What::StreamEnded { call }, &mut found),
+                None => self.dispatch(now, &What::StreamEnded { call }, &mut found),
             },
             Seen::Refused { call } | Seen::Lost { call } => match self.open.remove(&call) {
                 Some(asked) => {
                     self.linearizable.unanswered(&asked, matches!(seen, Seen::Refused { .. }));
                 }
-                None => self.tell(now, &What::StreamEnded { call }, &mut found),
+                None => self.dispatch(now, &What::StreamEnded { call }, &mut found),
             },
             Seen::Opened { call, method } => {
-                self.tell(now, &What::Opened { call, method }, &mut found);
+                self.dispatch(now, &What::Opened { call, method }, &mut found);
             }
             Seen::Sent { call, message } => {
-                self.tell(now, &What::Sent { call, message }, &mut found);
+                self.dispatch(now, &What::Sent { call, message }, &mut found);
             }
             Seen::Received { call, message } => {
-                self.tell(now, &What::Received { call, message }, &mut found);
+                self.dispatch(now, &What::Received { call, message }, &mut found);
             }
-            Seen::Told { member, trace } => match trace {
+            Seen::Traced { member, trace } => match trace {
                 Trace::Entries { first_index, entries } => {
                     self.entries(now, *first_index, entries, &mut found);
                 }
                 Trace::Role { role, .. } => {
-                    self.tell(now, &What::Role { member, role: *role }, &mut found);
+                    self.dispatch(now, &What::Role { member, role: *role }, &mut found);
                 }
                 _ => {}
             },
-            Seen::Ended { member } => self.tell(now, &What::Ended { member }, &mut found),
-            Seen::Finish => self.tell(now, &What::Finish, &mut found),
+            Seen::Ended { member } => self.dispatch(now, &What::Ended { member }, &mut found),
+            Seen::Finish => self.dispatch(now, &What::Finish, &mut found),
         }
         found.extend(self.linearizable.take_new());
         found

@@ -59,7 +59,7 @@ impl Scene {
         self.index += 1;
         let entries = vec![AppliedEntry { data: bytes(&request), refused: false }];
         let trace = Trace::Entries { first_index: self.index, entries };
-        self.see(&Seen::Told { member: 0, trace: &trace });
+        self.see(&Seen::Traced { member: 0, trace: &trace });
     }
 
     /// A correct put: requested, applied, and answered with its revision.

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(super) const KEYS: &str =
     "get /registry/ --prefix --keys-only -w fields | grep -e '^\"Key\"' -e '^\"ModRevision\"'";
 /// Key prefixes that are written continuously.
-const RESTLESS: [&str; 4] = [
+const VOLATILE_PREFIXES: [&str; 4] = [
     "/registry/leases/",
     "/registry/events/",
     "/registry/masterleases/",
@@ -26,7 +26,10 @@ impl Registry {
         let lines: Vec<&str> = text.lines().collect();
         let keys =
             lines.chunks(2).filter_map(|pair| Some((value(pair.first()?), value(pair.get(1)?))));
-        Registry(keys.filter(|(key, _)| !RESTLESS.iter().any(|it| key.starts_with(it))).collect())
+        Registry(
+            keys.filter(|(key, _)| !VOLATILE_PREFIXES.iter().any(|it| key.starts_with(it)))
+                .collect(),
+        )
     }
 
     /// Lists up to five keys that have changed.

@@ -15,7 +15,7 @@ pub(super) struct ControlPlane {
     /// The script that sets it up and waits until it is ready.
     pub(super) opening: String,
     /// The repair script, run once after the last fault.
-    pub(super) mend: String,
+    pub(super) repair_script: String,
     /// The script that starts stopped programs that would not restart automatically.
     pub(super) all: String,
     /// The machines that users work on. The run's own checks use the first.

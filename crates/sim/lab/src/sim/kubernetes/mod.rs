@@ -13,8 +13,8 @@ mod checks;
 mod control_plane;
 mod nodes;
 mod notes;
-mod people;
 mod programs;
+mod users;
 
 use std::collections::BTreeMap;
 
@@ -31,10 +31,10 @@ use checks::Registry;
 use control_plane::ControlPlane;
 use nodes::Nodes;
 use notes::Editors;
-use people::People;
+use users::People;
 
 /// Interval at which the users check their commands' results.
-const BLINK_US: Micros = 20_000;
+const POLL_US: Micros = 20_000;
 /// Timeout for one line.
 const LINE_US: Micros = 120_000_000;
 /// The cluster is quiescent once only leases and events have been written for this long.
@@ -118,7 +118,7 @@ impl Cluster {
         let exec = self.driver.run.lab_mut().exec(console, line)?;
         let until = self.now() + LINE_US;
         while self.now() < until {
-            self.run_until(self.now() + BLINK_US);
+            self.run_until(self.now() + POLL_US);
             match self.ended.remove(&exec) {
                 Some((0, output)) => return Ok(output),
                 Some((_, output)) => return Err(format!("'{line}' says {output}")),
@@ -149,7 +149,7 @@ impl Cluster {
         self.driver.heal_all();
         self.run_until(end_us + super::STOPPING_US);
         self.driver.heal_all();
-        let started = self.enter(&self.plane.mend.clone());
+        let started = self.enter(&self.plane.repair_script.clone());
         let healed_us = self.now();
         while self.now() < healed_us + AFTER_HEALING_US {
             self.work();
@@ -168,9 +168,9 @@ impl Cluster {
             Err(why) => vec![format!("liveness: {why}")],
         });
         // The cluster itself may have written something just now.
-        let until = self.now() + super::PATIENCE_US;
+        let until = self.now() + super::TIMEOUT_US;
         while !self.driver.not_alive().is_empty() && self.now() < until {
-            self.run_until(self.now() + BLINK_US);
+            self.run_until(self.now() + POLL_US);
         }
         failures
     }
@@ -180,7 +180,7 @@ impl Cluster {
         let lab = self.driver.run.lab_mut();
         self.people.act(lab, &self.plane);
         self.editors.act(lab, &self.plane, !self.people.are_finishing());
-        self.run_until(self.now() + BLINK_US);
+        self.run_until(self.now() + POLL_US);
         let now = self.now();
         self.people.hear(now, &mut self.ended);
         self.editors.hear(&mut self.ended);
@@ -190,7 +190,7 @@ impl Cluster {
     /// deadline.
     fn settle(&mut self, until: Micros) -> Vec<String> {
         loop {
-            if let Err(why) = self.come_to_rest(until) {
+            if let Err(why) = self.wait_for_quiescence(until) {
                 return vec![why];
             }
             let failures = match self.enter(&checks::question()) {
@@ -205,7 +205,7 @@ impl Cluster {
     }
 
     /// Waits until writes have stopped.
-    fn come_to_rest(&mut self, until: Micros) -> Result<(), String> {
+    fn wait_for_quiescence(&mut self, until: Micros) -> Result<(), String> {
         let mut last = (self.now(), Registry::default());
         let mut written = String::new();
         while self.now() < until + REST_US {

@@ -4,8 +4,8 @@
 
 use frame::{Action, Scene};
 
-use super::super::dice::Dice;
 use super::super::faults::Fault;
+use super::super::rng::Rng;
 use super::super::site::Site;
 use super::super::{MemberInfo, SimOptions};
 use super::control_plane::{ControlPlane, Typed};
@@ -21,7 +21,7 @@ const OF_CONTROL_PLANES: [&str; 4] =
 
 /// Generates the schedule of kills and partitions.
 pub(super) fn draw(options: SimOptions, scene: &Scene) -> ControlPlane {
-    let mut dice = Dice::of_faults(options.seed, 8);
+    let mut rng = Rng::of_faults(options.seed, 8);
     let all = &scene.options.machines;
     let names = |has_etcd: bool| {
         let some = all.iter().filter(move |machine| machine.has_etcd || !has_etcd);
@@ -30,34 +30,34 @@ pub(super) fn draw(options: SimOptions, scene: &Scene) -> ControlPlane {
     let (nodes, machines) = (names(false), names(true));
     let mut planned = Vec::new();
     let mut faults = 0;
-    let calm_us = dice.pick(&[5_000_000, 10_000_000, 20_000_000]);
-    let mut time_us = dice.below(calm_us);
+    let calm_us = rng.pick(&[5_000_000, 10_000_000, 20_000_000]);
+    let mut time_us = rng.below(calm_us);
     while time_us < options.duration_us {
-        if dice.percent(25) {
-            let cut = &nodes[dice.below(nodes.len() as u64) as usize];
+        if rng.percent(25) {
+            let cut = &nodes[rng.below(nodes.len() as u64) as usize];
             let others: Vec<&str> =
                 nodes.iter().filter(|it| *it != cut).map(String::as_str).collect();
             let line = format!("lab cut '{cut}|{}'", others.join(","));
             planned.push(Typed::new(time_us, cut, line));
-            let heal_us = time_us + 500_000 + dice.below(15_000_000);
+            let heal_us = time_us + 500_000 + rng.below(15_000_000);
             planned.push(Typed::new(heal_us, cut, "lab heal".into()));
         } else {
-            let machine = &all[dice.below(all.len() as u64) as usize];
+            let machine = &all[rng.below(all.len() as u64) as usize];
             let programs = match machine.has_etcd {
                 true => [&OF_NODES[..], &OF_CONTROL_PLANES[..]].concat(),
                 false => OF_NODES.to_vec(),
             };
-            let line = format!("kill -9 $(pidof {})", dice.pick(&programs));
+            let line = format!("kill -9 $(pidof {})", rng.pick(&programs));
             planned.push(Typed::new(time_us, &machine.name, line));
         }
         faults += 1;
-        time_us += 500_000 + dice.below(calm_us);
+        time_us += 500_000 + rng.below(calm_us);
     }
     // A container that failed often backs off for minutes, unless its kubelet is restarted.
     let restart = |node: &String| format!("ssh {node} systemctl restart kubelet");
     ControlPlane {
         opening: scene.opening().unwrap_or_default(),
-        mend: nodes.iter().map(restart).collect::<Vec<_>>().join("\n"),
+        repair_script: nodes.iter().map(restart).collect::<Vec<_>>().join("\n"),
         all: "true".into(),
         machines,
         kubectl: vec!["kubectl".into()],

@@ -4,9 +4,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::super::dice::Dice;
+use super::super::rng::Rng;
 use super::control_plane::ControlPlane;
-use super::people::PATIENCE_US;
+use super::users::TIMEOUT_US;
 use crate::clients::OpCount;
 use crate::{Lab, Micros};
 
@@ -38,7 +38,7 @@ struct Note {
 }
 
 pub(super) struct Editors {
-    dice: Dice,
+    rng: Rng,
     next_us: Micros,
     words: u64,
     all: Vec<Editor>,
@@ -51,7 +51,7 @@ impl Editors {
         // Numbered after the consoles of the users who work alone.
         let editor = |number| Editor { console: plane.console(10 + number), asked: None };
         Editors {
-            dice: Dice::of_client(seed, 2_000),
+            rng: Rng::of_client(seed, 2_000),
             next_us: 0,
             words: 0,
             all: (1..=EDITORS).map(editor).collect(),
@@ -90,7 +90,7 @@ impl Editors {
         let now = lab.now();
         for editor in &mut self.all {
             if let Some(asked) = &mut editor.asked
-                && now - asked.since_us > PATIENCE_US
+                && now - asked.since_us > TIMEOUT_US
                 && !asked.is_interrupted
             {
                 asked.is_interrupted = true;
@@ -100,12 +100,12 @@ impl Editors {
         if now < self.next_us || !may_begin {
             return;
         }
-        self.next_us = now + self.dice.below(PAUSE_US);
-        let note = self.dice.below(NOTES as u64) as usize;
+        self.next_us = now + self.rng.below(PAUSE_US);
+        let note = self.rng.below(NOTES as u64) as usize;
         let ways: Vec<&String> = plane.kubectl.iter().collect();
         for editor in self.all.iter_mut().filter(|editor| editor.asked.is_none()) {
             self.words += 1;
-            let (word, reads, writes) = (self.words, self.dice.pick(&ways), self.dice.pick(&ways));
+            let (word, reads, writes) = (self.words, self.rng.pick(&ways), self.rng.pick(&ways));
             let line = format!(
                 "{reads} get configmap notes-{note} -o json | sed 's/\"words\": \"/&{word} /' | \
                  {writes} replace -f -"
@@ -150,16 +150,16 @@ impl Editors {
             let once: BTreeSet<u64> = there.iter().copied().collect();
             let lost: Vec<&u64> = note.kept.difference(&once).collect();
             let odd: Vec<&u64> = note.refused.intersection(&once).collect();
-            let mut tell = |what: &str, words: &[&u64]| {
+            let mut report = |what: &str, words: &[&u64]| {
                 if !words.is_empty() {
                     let name = format!("objects: configmap default/notes-{number}");
                     failures.push(format!("{name} {what} {words:?}: it is '{line}'"));
                 }
             };
-            tell("has lost the updates", &lost);
-            tell("has the refused updates", &odd);
+            report("has lost the updates", &lost);
+            report("has the refused updates", &odd);
             if once.len() < there.len() {
-                tell("has some update twice among", &there.iter().collect::<Vec<_>>());
+                report("has some update twice among", &there.iter().collect::<Vec<_>>());
             }
         }
         failures

@@ -1,7 +1,7 @@
 //! A control plane and nodes whose programs are started manually, all on one machine.
 
 use super::super::SimOptions;
-use super::super::dice::Dice;
+use super::super::rng::Rng;
 use super::control_plane::{ControlPlane, Typed};
 
 const MEMBERS: &str = "http://127.0.0.1:2379,http://127.0.0.1:22379,http://127.0.0.1:32379";
@@ -43,7 +43,7 @@ fn start_all(all: &[Program]) -> String {
 
 /// Generates the set of programs and the times at which they are killed.
 pub(super) fn draw(options: SimOptions) -> ControlPlane {
-    let mut dice = Dice::of_faults(options.seed, 7);
+    let mut rng = Rng::of_faults(options.seed, 7);
     let mut all: Vec<Program> = PORTS
         .iter()
         .map(|port| {
@@ -52,7 +52,7 @@ pub(super) fn draw(options: SimOptions) -> ControlPlane {
         })
         .collect();
     // With two managers, they compete for the leader election lease.
-    let managers = dice.within(1, 2);
+    let managers = rng.within(1, 2);
     for number in 0..managers {
         let (elects, port) = (managers > 1, 10_257 + number * 1_000);
         let line = format!(
@@ -70,19 +70,19 @@ pub(super) fn draw(options: SimOptions) -> ControlPlane {
     }
     let mut planned = Vec::new();
     let mut faults = 0;
-    let calm_us = dice.pick(&[2_000_000, 5_000_000, 15_000_000]);
-    let mut time_us = dice.below(calm_us);
+    let calm_us = rng.pick(&[2_000_000, 5_000_000, 15_000_000]);
+    let mut time_us = rng.below(calm_us);
     while time_us < options.duration_us {
-        let program = &all[dice.below(all.len() as u64) as usize];
+        let program = &all[rng.below(all.len() as u64) as usize];
         planned.push(Typed::new(time_us, CLIENT, program.kill()));
-        let again_us = time_us + 100_000 + dice.below(5_000_000);
+        let again_us = time_us + 100_000 + rng.below(5_000_000);
         planned.push(Typed::new(again_us, CLIENT, start_all(&all)));
         faults += 1;
-        time_us += 200_000 + dice.below(calm_us);
+        time_us += 200_000 + rng.below(calm_us);
     }
     ControlPlane {
         opening: opening(&all),
-        mend: start_all(&all),
+        repair_script: start_all(&all),
         all: start_all(&all),
         machines: vec![CLIENT.into()],
         kubectl: PORTS.map(|port| format!("kubectl --server=https://127.0.0.1:{port}")).into(),

@@ -29,7 +29,7 @@ pub(crate) struct StepData {
 }
 
 /// Validates a manifest.
-pub(crate) struct Sheet<'s> {
+pub(crate) struct ManifestValidator<'s> {
     pub(crate) file: &'s str,
     pub(crate) source: &'s str,
     pub(crate) problems: &'s mut Problems,
@@ -37,7 +37,7 @@ pub(crate) struct Sheet<'s> {
     pub(crate) options: &'s SessionOptions,
 }
 
-impl Sheet<'_> {
+impl ManifestValidator<'_> {
     pub(crate) fn lesson(&mut self, manifest: &Manifest, known: &BTreeSet<&str>) {
         if manifest.minutes == 0 {
             self.problems.add(self.file, 1, "a lesson takes at least a minute");

@@ -2,8 +2,8 @@
 //!
 //! A service reads the state but changes only the parts local to this member. It proposes, waits
 //! for a read index, and responds. It can read the raft state and peer connectivity, and its only
-//! control over raft is requesting a leadership transfer. The member builds a new `Desk` for each
-//! event.
+//! control over raft is requesting a leadership transfer. The member builds a new `ServiceContext`
+//! for each event.
 
 use auth::AuthInfo;
 use bytes::Bytes;
@@ -15,26 +15,26 @@ use proto::etcdserverpb::{
 use proto::{Code, Metadata, Profile, Status, error};
 
 use super::clients::Clients;
-use super::proposals::{To, Waiter};
+use super::proposals::{Recipient, Waiter};
 use super::quota::is_over_quota;
 use super::reads::{Read, What};
 use super::requests::Requests;
-use super::{Answer, Caller, Then};
+use super::{Answer, Caller, Disposition};
 use crate::body::{Body, Header};
 use crate::consensus::Standing;
 use crate::counters::Counters;
 use crate::outbox::Answers;
 use crate::peers::Peers;
-use crate::state::Own;
+use crate::state::LocalState;
 use crate::{CallId, MemberConfig, Micros, limits};
 
-pub(crate) struct Desk<'a> {
+pub(crate) struct ServiceContext<'a> {
     pub(crate) now: Micros,
     /// The member's flags.
     pub(crate) flags: &'a MemberConfig,
     pub(crate) member_id: u64,
     pub(crate) cluster_id: u64,
-    pub(crate) state: Own<'a>,
+    pub(crate) state: LocalState<'a>,
     pub(crate) raft: Standing<'a>,
     pub(crate) peers: &'a Peers,
     pub(crate) counters: &'a mut Counters,
@@ -46,7 +46,7 @@ pub(crate) struct Desk<'a> {
 }
 
 /// Proposals and linearizable reads.
-impl Desk<'_> {
+impl ServiceContext<'_> {
     /// Puts a client's request into the log; the answer comes when it is applied.
     pub(super) fn write(&mut self, caller: Caller<'_>, request: InternalRaftRequest) -> Answer {
         if self.raft.commit() > self.state.applied() + limits::COMMIT_APPLY_GAP_MAX {
@@ -58,7 +58,7 @@ impl Desk<'_> {
             return Err(error::request_too_large());
         }
         self.submit(Waiter::Client(caller.to), info, request);
-        Ok(Then::Wait)
+        Ok(Disposition::Wait)
     }
 
     /// Like `write`, for requests that use space: a full database raises the NOSPACE alarm instead.
@@ -69,7 +69,7 @@ impl Desk<'_> {
     ) -> Answer {
         if is_over_quota(self.flags, &self.state, &request) {
             self.raise_no_space(Some(caller.to))?;
-            return Ok(Then::Wait);
+            return Ok(Disposition::Wait);
         }
         self.write(caller, request)
     }
@@ -78,7 +78,7 @@ impl Desk<'_> {
     ///
     /// # Errors
     /// The alarm is already active.
-    pub(super) fn raise_no_space(&mut self, to: Option<To>) -> Result<(), Status> {
+    pub(super) fn raise_no_space(&mut self, to: Option<Recipient>) -> Result<(), Status> {
         if self.state.alarms().is_raised(AlarmType::Nospace) {
             return Err(error::no_space());
         }
@@ -89,7 +89,7 @@ impl Desk<'_> {
         };
         let request =
             InternalRaftRequest { alarm: Some(Box::new(alarm)), ..InternalRaftRequest::default() };
-        self.submit_own(to.map_or(Waiter::Nobody, Waiter::NoSpace), request);
+        self.submit_own(to.map_or(Waiter::NoReply, Waiter::NoSpace), request);
         Ok(())
     }
 
@@ -123,14 +123,14 @@ impl Desk<'_> {
     }
 
     /// To be answered when everything that is committed now is applied here.
-    pub(super) fn read_later(&mut self, to: To, what: What) {
+    pub(super) fn read_later(&mut self, to: Recipient, what: What) {
         let deadline_us = self.now + self.flags.request_timeout_us();
         self.requests.reads.add(Read { to, what, deadline_us });
     }
 }
 
 /// Authentication and authorization.
-impl Desk<'_> {
+impl ServiceContext<'_> {
     /// Identifies the caller by token, otherwise by certificate; `None` while auth is disabled.
     pub(super) fn auth_info(
         &mut self,
@@ -158,7 +158,7 @@ impl Desk<'_> {
     }
 
     /// Since late patches of 3.6, requires an authenticated user while auth is enabled.
-    pub(super) fn check_somebody(&mut self, metadata: &Metadata) -> Result<(), Status> {
+    pub(super) fn require_authenticated(&mut self, metadata: &Metadata) -> Result<(), Status> {
         if self.flags.profile < Profile::V3_6 || !self.state.auth().is_enabled() {
             return Ok(());
         }
@@ -166,8 +166,8 @@ impl Desk<'_> {
         Ok(())
     }
 
-    /// Like `check_somebody`, and also requires permission for every key attached to these leases.
-    /// Root is always permitted.
+    /// Like `require_authenticated`, and also requires permission for every key attached to these
+    /// leases. Root is always permitted.
     pub(super) fn check_lease_keys(
         &mut self,
         metadata: &Metadata,
@@ -225,7 +225,7 @@ impl Desk<'_> {
 }
 
 /// Responses.
-impl Desk<'_> {
+impl ServiceContext<'_> {
     /// Responds to a call, or ends a stream, without acknowledging a log entry.
     pub(super) fn reply(&mut self, call: CallId, result: Result<Bytes, Status>) {
         self.out.reply(call, result, 0);

@@ -14,15 +14,15 @@ use v2store::{Error, Event, Notice, Watch};
 
 use super::State;
 use crate::io::DiskOp;
-use crate::version::UNTOLD_STORAGE_VERSION;
+use crate::version::DEFAULT_STORAGE_VERSION;
 use crate::{Micros, limits};
 
 /// Read access to the state, plus the permitted local changes.
-pub(crate) struct Own<'a> {
+pub(crate) struct LocalState<'a> {
     state: &'a mut State,
 }
 
-impl Deref for Own<'_> {
+impl Deref for LocalState<'_> {
     type Target = State;
 
     fn deref(&self) -> &State {
@@ -31,13 +31,13 @@ impl Deref for Own<'_> {
 }
 
 impl State {
-    pub(crate) fn own(&mut self) -> Own<'_> {
-        Own { state: self }
+    pub(crate) fn own(&mut self) -> LocalState<'_> {
+        LocalState { state: self }
     }
 }
 
 /// The operations of the primary lessor.
-impl Own<'_> {
+impl LocalState<'_> {
     /// Makes this member the primary lessor and extends every lease.
     pub(crate) fn promote_lessor(&mut self, now: Micros, election_timeout_us: Micros) {
         self.state.lessor.promote(now, election_timeout_us);
@@ -65,7 +65,7 @@ impl Own<'_> {
 }
 
 /// The schema of the backend (`storage/schema`, `etcdserver/version`).
-impl Own<'_> {
+impl LocalState<'_> {
     /// Since 3.6 a member's files follow the cluster's version, up and down.
     pub(crate) fn follow_cluster_version(&mut self) {
         let version = self.membership().cluster_version();
@@ -75,13 +75,13 @@ impl Own<'_> {
         {
             return;
         }
-        let told = version.filter(|version| *version != UNTOLD_STORAGE_VERSION);
-        self.state.storage_version = told.map(str::to_owned);
+        let explicit = version.filter(|version| *version != DEFAULT_STORAGE_VERSION);
+        self.state.storage_version = explicit.map(str::to_owned);
     }
 }
 
 /// The v2 tree: reads are counted in its statistics, and watches are this member's.
-impl Own<'_> {
+impl LocalState<'_> {
     pub(crate) fn get_v2(
         &mut self,
         path: &str,
@@ -112,7 +112,7 @@ impl Own<'_> {
 }
 
 /// The backend's file. `in_log` gives the term and the configuration at an entry of the log.
-impl Own<'_> {
+impl LocalState<'_> {
     /// The file as it is now.
     pub(crate) fn database(
         &mut self,

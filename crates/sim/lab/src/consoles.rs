@@ -7,32 +7,32 @@
 use std::collections::BTreeMap;
 
 /// A console: the machine's index and the console's number on it.
-pub(crate) type Seat = (u16, u16);
+pub(crate) type ConsoleId = (u16, u16);
 
 #[derive(Default)]
-pub(crate) struct Seats {
+pub(crate) struct ConsoleTracker {
     /// The original console of each running line.
-    began: BTreeMap<u64, Seat>,
+    began: BTreeMap<u64, ConsoleId>,
     /// The stack of logins from each original console: the line and its target.
-    ways: BTreeMap<Seat, Vec<(u64, Seat)>>,
+    ways: BTreeMap<ConsoleId, Vec<(u64, ConsoleId)>>,
     /// Maps a line to the line that now receives its output.
-    heirs: BTreeMap<u64, u64>,
+    output_owners: BTreeMap<u64, u64>,
 }
 
-impl Seats {
+impl ConsoleTracker {
     /// The current console of the user who started at `began`.
-    pub(crate) fn present(&self, began: Seat) -> Seat {
+    pub(crate) fn present(&self, began: ConsoleId) -> ConsoleId {
         let last = self.ways.get(&began).and_then(|ways| ways.last());
-        last.map_or(began, |(_, seat)| *seat)
+        last.map_or(began, |(_, console_id)| *console_id)
     }
 
-    pub(crate) fn enter(&mut self, exec: u64, began: Seat) {
+    pub(crate) fn enter(&mut self, exec: u64, began: ConsoleId) {
         self.began.insert(exec, began);
     }
 
     /// Records that the line logged in to `to`. Returns false if the line has already ended.
-    pub(crate) fn follow(&mut self, exec: u64, to: Seat) -> bool {
-        let exec = self.heir(exec);
+    pub(crate) fn follow(&mut self, exec: u64, to: ConsoleId) -> bool {
+        let exec = self.output_owner(exec);
         let Some(began) = self.began.get(&exec) else { return false };
         self.ways.entry(*began).or_default().push((exec, to));
         true
@@ -42,14 +42,14 @@ impl Seats {
     pub(crate) fn leave(&mut self, exec: u64) {
         let Some(began) = self.began.get(&exec) else { return };
         if let Some((led, _)) = self.ways.get_mut(began).and_then(Vec::pop) {
-            self.heirs.insert(led, exec);
+            self.output_owners.insert(led, exec);
         }
     }
 
     /// The line that now receives this line's output.
-    pub(crate) fn heir(&self, mut exec: u64) -> u64 {
-        while let Some(heir) = self.heirs.get(&exec) {
-            exec = *heir;
+    pub(crate) fn output_owner(&self, mut exec: u64) -> u64 {
+        while let Some(output_owner) = self.output_owners.get(&exec) {
+            exec = *output_owner;
         }
         exec
     }
@@ -57,8 +57,8 @@ impl Seats {
     /// Records that a line's program has ended, and returns the line to report it for. A login that
     /// loses its connection ends the line running on the remote console.
     pub(crate) fn end(&mut self, exec: u64) -> u64 {
-        let ended = self.heir(exec);
-        self.heirs.retain(|_, heir| *heir != ended);
+        let ended = self.output_owner(exec);
+        self.output_owners.retain(|_, output_owner| *output_owner != ended);
         let Some(began) = self.began.remove(&ended) else { return ended };
         let ways = self.ways.entry(began).or_default();
         let Some(lost) = ways.iter().position(|(led, _)| *led == ended) else { return ended };
@@ -73,32 +73,32 @@ impl Seats {
 mod tests {
     use super::*;
 
-    const HOME: Seat = (0, 0);
+    const HOME: ConsoleId = (0, 0);
 
     #[test]
     fn logout_returns_to_the_previous_console_and_gets_the_exit() {
-        let mut seats = Seats::default();
-        seats.enter(1, HOME);
-        assert!(seats.follow(1, (1, 100)));
-        assert_eq!((seats.present(HOME), seats.present((1, 0))), ((1, 100), (1, 0)));
-        seats.enter(2, HOME);
-        assert!(seats.follow(2, (2, 100)));
-        assert_eq!(seats.present(HOME), (2, 100));
-        seats.enter(3, HOME);
-        seats.leave(3);
-        assert_eq!((seats.present(HOME), seats.heir(2)), ((1, 100), 3));
-        assert_eq!(seats.end(2), 3);
-        seats.enter(4, HOME);
-        seats.leave(4);
-        assert_eq!((seats.present(HOME), seats.end(1)), (HOME, 4));
+        let mut consoles = ConsoleTracker::default();
+        consoles.enter(1, HOME);
+        assert!(consoles.follow(1, (1, 100)));
+        assert_eq!((consoles.present(HOME), consoles.present((1, 0))), ((1, 100), (1, 0)));
+        consoles.enter(2, HOME);
+        assert!(consoles.follow(2, (2, 100)));
+        assert_eq!(consoles.present(HOME), (2, 100));
+        consoles.enter(3, HOME);
+        consoles.leave(3);
+        assert_eq!((consoles.present(HOME), consoles.output_owner(2)), ((1, 100), 3));
+        assert_eq!(consoles.end(2), 3);
+        consoles.enter(4, HOME);
+        consoles.leave(4);
+        assert_eq!((consoles.present(HOME), consoles.end(1)), (HOME, 4));
     }
 
     #[test]
     fn a_lost_connection_ends_the_remote_command() {
-        let mut seats = Seats::default();
-        seats.enter(1, HOME);
-        seats.follow(1, (1, 100));
-        seats.enter(2, HOME);
-        assert_eq!((seats.end(1), seats.present(HOME)), (2, HOME));
+        let mut consoles = ConsoleTracker::default();
+        consoles.enter(1, HOME);
+        consoles.follow(1, (1, 100));
+        consoles.enter(2, HOME);
+        assert_eq!((consoles.end(1), consoles.present(HOME)), (2, HOME));
     }
 }

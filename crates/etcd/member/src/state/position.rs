@@ -13,7 +13,7 @@ pub(super) const STORAGE_VERSION: &[u8] = b"storageVersion";
 
 /// The log position of a backend.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Place {
+pub(crate) struct LogPosition {
     /// The last entry that is in it.
     pub(crate) index: u64,
     /// The term and the configuration, stored since 3.5.
@@ -24,7 +24,7 @@ pub(crate) struct Place {
     pub(crate) planted: Option<PlantedBug>,
 }
 
-impl Place {
+impl LogPosition {
     pub(super) fn leaves_out(&self, bucket: &str) -> bool {
         match self.planted {
             Some(PlantedBug::BackendWithoutLeases) => bucket == "lease",

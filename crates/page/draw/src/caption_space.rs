@@ -38,7 +38,7 @@ pub(crate) struct Captions {
 
 /// The space that a layout reserves.
 #[derive(Clone, Copy)]
-pub(crate) struct Room {
+pub(crate) struct CaptionSpace {
     /// Radius of the discs.
     pub(crate) radius: f64,
     /// How far beyond them petals reach.
@@ -74,9 +74,9 @@ pub(crate) fn beside(ring: &Ring, index: u32, is_wide: bool) -> Beside {
 }
 
 /// The bounding box of a member's usual captions.
-fn usual_box(ring: &Ring, index: u32, room: Room) -> TextBox {
+fn usual_box(ring: &Ring, index: u32, room: CaptionSpace) -> TextBox {
     let Point { x, y } = ring.at(index);
-    let Room { radius, words, lines, is_wide, .. } = room;
+    let CaptionSpace { radius, words, lines, is_wide, .. } = room;
     let more = if lines < 2 { 0.0 } else { LINE };
     let side = radius + TIMER + APART;
     let of = |left: f64, top: f64, bottom: f64| TextBox { left, top, right: left + words, bottom };
@@ -90,7 +90,7 @@ fn usual_box(ring: &Ring, index: u32, room: Room) -> TextBox {
 }
 
 /// Whether all the usual captions on a ring fit without overlapping anything.
-pub(crate) fn is_roomy(ring: &Ring, room: Room) -> bool {
+pub(crate) fn fits(ring: &Ring, room: CaptionSpace) -> bool {
     let reach = room.radius + room.petals;
     let boxes: Vec<TextBox> = (0..ring.count).map(|index| usual_box(ring, index, room)).collect();
     let clear = |index: u32| {
@@ -113,7 +113,7 @@ pub(crate) fn is_roomy(ring: &Ring, room: Room) -> bool {
 }
 
 /// A member's captions, as wide as possible without meeting neighbours that expand too.
-pub(crate) fn captions(ring: &Ring, index: u32, room: Room) -> Captions {
+pub(crate) fn captions(ring: &Ring, index: u32, room: CaptionSpace) -> Captions {
     let own = usual_box(ring, index, room);
     let middle = (own.left + own.right) / 2.0;
     let (mut left, mut right) =
@@ -153,7 +153,7 @@ pub(crate) fn captions(ring: &Ring, index: u32, room: Room) -> Captions {
 }
 
 /// The centre angle of a member's captions, and half the angle that they cover at distance `reach`.
-pub(crate) fn shade(beside: Beside, radius: f64, reach: f64) -> (f64, f64) {
+pub(crate) fn caption_angles(beside: Beside, radius: f64, reach: f64) -> (f64, f64) {
     match beside {
         Beside::Below => (PI / 2.0, PI / 2.0 - ((radius + 5.0) / reach).asin()),
         Beside::Left => (PI, (26.0 / reach).asin()),

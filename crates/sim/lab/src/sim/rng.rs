@@ -4,22 +4,22 @@ use member::chance::{Purpose, draw_range};
 
 /// A stream of random numbers.
 #[derive(Clone, Debug)]
-pub(crate) struct Dice {
+pub(crate) struct Rng {
     seed: u64,
     purpose: Purpose,
     who: u64,
     number: u64,
 }
 
-impl Dice {
+impl Rng {
     /// The stream for settings and faults, which are generated before the run.
     pub(crate) fn of_faults(seed: u64, who: u64) -> Self {
-        Dice { seed, purpose: Purpose::Faults, who, number: 0 }
+        Rng { seed, purpose: Purpose::Faults, who, number: 0 }
     }
 
     /// The stream of one client.
     pub(crate) fn of_client(seed: u64, who: u64) -> Self {
-        Dice { seed, purpose: Purpose::Workload, who, number: 0 }
+        Rng { seed, purpose: Purpose::Workload, who, number: 0 }
     }
 
     /// In `0..high`; 0 when that is empty.

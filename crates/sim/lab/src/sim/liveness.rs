@@ -5,13 +5,13 @@ use prost::Message;
 use proto::etcdserverpb::{PutRequest, PutResponse, RangeRequest};
 use proto::{error, method};
 
-use super::dice::Dice;
-use super::host::{Agent, Heard};
+use super::host::{Agent, CallEvent};
 use super::ops::encoded;
-use super::view::{How, Mouth, Phase, User, View};
+use super::rng::Rng;
+use super::view::{AgentContext, Outcome, Phase, User, View};
 use crate::Micros;
 
-const PATIENCE_US: Micros = 3_000_000;
+const TIMEOUT_US: Micros = 3_000_000;
 const BACK_OFF_US: Micros = 200_000;
 /// How often to check whether the last phase has begun.
 const LOOK_US: Micros = 500_000;
@@ -25,7 +25,7 @@ enum Step {
 }
 
 pub(crate) struct LastRound {
-    dice: Dice,
+    rng: Rng,
     began_us: Option<Micros>,
     /// The remaining steps in reverse order. `None` before the round begins.
     left: Option<Vec<(String, Step)>>,
@@ -35,9 +35,9 @@ pub(crate) struct LastRound {
 }
 
 impl LastRound {
-    pub(crate) fn new(dice: Dice) -> Self {
+    pub(crate) fn new(rng: Rng) -> Self {
         LastRound {
-            dice,
+            rng,
             began_us: None,
             left: None,
             waiting: None,
@@ -46,13 +46,13 @@ impl LastRound {
         }
     }
 
-    fn step(&mut self, now: Micros, mouth: &mut Mouth<'_>) {
+    fn step(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
         let left = self.left.get_or_insert_with(|| {
-            let voters = mouth.view.voters().into_iter();
+            let voters = ctx.view.voters().into_iter();
             voters.flat_map(|to| [(to.clone(), Step::Get), (to, Step::Put)]).collect()
         });
         // Skip members that have been removed meanwhile.
-        let voters = mouth.view.voters();
+        let voters = ctx.view.voters();
         left.retain(|(address, _)| voters.contains(address));
         let Some((address, step)) = left.last().cloned() else {
             self.wake_us = None;
@@ -60,7 +60,7 @@ impl LastRound {
         };
         let (path, request) = match step {
             Step::Put => {
-                let value = mouth.view.fresh_value();
+                let value = ctx.view.fresh_value();
                 let key = "k/last".into();
                 let put = PutRequest { key, value, ..PutRequest::default() };
                 (method::kv::PUT, encoded(&put))
@@ -70,8 +70,8 @@ impl LastRound {
                 (method::kv::RANGE, encoded(&range))
             }
         };
-        self.waiting = Some(mouth.call(address, User::Root, path, request));
-        self.wake_us = Some(now + PATIENCE_US);
+        self.waiting = Some(ctx.call(address, User::Root, path, request));
+        self.wake_us = Some(now + TIMEOUT_US);
     }
 }
 
@@ -80,51 +80,51 @@ impl Agent for LastRound {
         self.wake_us
     }
 
-    fn wake(&mut self, now: Micros, mouth: &mut Mouth<'_>) {
+    fn wake(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
         if let Some(call) = self.waiting.take() {
-            mouth.cancel(call);
-            mouth.view.count("last round", How::Unknown);
+            ctx.cancel(call);
+            ctx.view.count("last round", Outcome::Unknown);
             self.reason = "no answer".into();
         }
-        if mouth.view.phase != Phase::Last {
+        if ctx.view.phase != Phase::Last {
             self.wake_us = Some(now + LOOK_US);
             return;
         }
         let began_us = *self.began_us.get_or_insert(now);
-        let undone = !mouth.view.auth_to_undo && !mouth.view.alarms_to_undo;
+        let undone = !ctx.view.auth_to_undo && !ctx.view.alarms_to_undo;
         if now < began_us + DRAIN_US || !undone {
-            self.wake_us = Some(now + LOOK_US + self.dice.below(1000));
+            self.wake_us = Some(now + LOOK_US + self.rng.below(1000));
             return;
         }
-        self.step(now, mouth);
+        self.step(now, ctx);
     }
 
-    fn hear(&mut self, now: Micros, call: u64, heard: Heard, mouth: &mut Mouth<'_>) {
+    fn hear(&mut self, now: Micros, call: u64, heard: CallEvent, ctx: &mut AgentContext<'_>) {
         if self.waiting.take_if(|waiting| *waiting == call).is_none() {
             return;
         }
         self.wake_us = Some(now + BACK_OFF_US);
         match heard {
-            Heard::Reply(Ok(reply)) => {
-                mouth.view.count("last round", How::Done);
+            CallEvent::Reply(Ok(reply)) => {
+                ctx.view.count("last round", Outcome::Done);
                 let step = self.left.as_mut().and_then(Vec::pop);
                 if let Some((_, Step::Put)) = step
                     && let Ok(response) = PutResponse::decode(reply)
                 {
                     let revision = response.header.map_or(0, |header| header.revision);
-                    mouth.view.last_revision = mouth.view.last_revision.max(revision);
+                    ctx.view.last_revision = ctx.view.last_revision.max(revision);
                 }
-                self.step(now, mouth);
+                self.step(now, ctx);
             }
-            Heard::Reply(Err(status)) => {
-                mouth.view.count("last round", How::Failed);
-                mouth.view.learn_failure("last round", User::Root, &status);
+            CallEvent::Reply(Err(status)) => {
+                ctx.view.count("last round", Outcome::Failed);
+                ctx.view.learn_failure("last round", User::Root, &status);
                 // A member whose backend was too large for a while longer has raised the alarm again.
-                mouth.view.alarms_to_undo |= status.message == error::no_space().message;
+                ctx.view.alarms_to_undo |= status.message == error::no_space().message;
                 self.reason = status.message;
             }
             _ => {
-                mouth.view.count("last round", How::Failed);
+                ctx.view.count("last round", Outcome::Failed);
                 self.reason = "no connection".into();
             }
         }

@@ -6,14 +6,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::super::dice::Dice;
+use super::super::rng::Rng;
 use super::checks::{Object, undone, value_of};
 use super::control_plane::ControlPlane;
 use crate::clients::OpCount;
 use crate::{Lab, Micros};
 
 /// Timeout for a command.
-pub(super) const PATIENCE_US: Micros = 70_000_000;
+pub(super) const TIMEOUT_US: Micros = 70_000_000;
 const REPLICAS_MAX: u64 = 4;
 /// Maximum objects per user.
 const OBJECTS_MAX: usize = 8;
@@ -66,7 +66,7 @@ struct Asked {
 
 struct Person {
     console: String,
-    dice: Dice,
+    rng: Rng,
     pause_us: Micros,
     next_us: Micros,
     objects: Vec<Wanted>,
@@ -130,7 +130,7 @@ impl Wanted {
         }
     }
 
-    fn told(&self) -> String {
+    fn describe(&self) -> String {
         format!("{} {}/{}", self.resource, self.namespace, self.name)
     }
 
@@ -187,11 +187,11 @@ impl Wanted {
 
 impl Person {
     fn new(seed: u64, number: u64, plane: &ControlPlane) -> Person {
-        let mut dice = Dice::of_client(seed, 1_000 + number);
+        let mut rng = Rng::of_client(seed, 1_000 + number);
         Person {
             console: plane.console(number),
-            pause_us: dice.pick(&[100_000, 500_000, 2_000_000]),
-            dice,
+            pause_us: rng.pick(&[100_000, 500_000, 2_000_000]),
+            rng,
             next_us: 0,
             objects: Vec::new(),
             asked: None,
@@ -210,16 +210,16 @@ impl Person {
             |it: &&Wanted| it.resource == "namespace" && !it.is_over && !it.may_be.contains(&None);
         let own: Vec<String> =
             self.objects.iter().filter(certain).map(|it| it.name.clone()).collect();
-        if own.is_empty() || self.dice.percent(40) {
+        if own.is_empty() || self.rng.percent(40) {
             "default".into()
         } else {
-            self.dice.pick(&own.iter().collect::<Vec<_>>()).clone()
+            self.rng.pick(&own.iter().collect::<Vec<_>>()).clone()
         }
     }
 
     fn value(&mut self, resource: &str) -> u64 {
         match resource {
-            "deployment" => self.dice.below(REPLICAS_MAX + 1),
+            "deployment" => self.rng.below(REPLICAS_MAX + 1),
             _ => self.next_number(),
         }
     }
@@ -228,9 +228,9 @@ impl Person {
     fn choose(&mut self) -> (usize, Verb) {
         let alive: Vec<usize> =
             (0..self.objects.len()).filter(|at| !self.objects[*at].is_over).collect();
-        if alive.is_empty() || alive.len() < OBJECTS_MAX && self.dice.percent(35) {
+        if alive.is_empty() || alive.len() < OBJECTS_MAX && self.rng.percent(35) {
             let resource =
-                self.dice.pick(&["configmap", "deployment", "deployment", "service", "namespace"]);
+                self.rng.pick(&["configmap", "deployment", "deployment", "service", "namespace"]);
             let namespace = if resource == "namespace" { String::new() } else { self.namespace() };
             let name = format!("{}-{}", &resource[..2], self.next_number());
             let may_be = BTreeSet::from([None]);
@@ -245,10 +245,10 @@ impl Person {
             let value = self.value(resource);
             return (self.objects.len() - 1, Verb::Create(value));
         }
-        let at = self.dice.pick(&alive);
+        let at = self.rng.pick(&alive);
         let resource = self.objects[at].resource;
         let value = self.value(resource);
-        let verb = match (self.dice.below(10), resource) {
+        let verb = match (self.rng.below(10), resource) {
             (0 | 1, _) => Verb::Delete,
             (2..=4, _) | (_, "namespace") => Verb::Read,
             (5, "deployment") => Verb::Restart(self.next_number()),
@@ -267,7 +267,7 @@ impl Person {
 
 impl People {
     pub(super) fn new(seed: u64, plane: &ControlPlane) -> People {
-        let count = Dice::of_client(seed, 1_000).within(2, 5);
+        let count = Rng::of_client(seed, 1_000).within(2, 5);
         People {
             all: (1..=count).map(|number| Person::new(seed, number, plane)).collect(),
             ops: BTreeMap::new(),
@@ -295,7 +295,7 @@ impl People {
         let now = lab.now();
         for person in &mut self.all {
             if let Some(asked) = &mut person.asked {
-                if now - asked.since_us > PATIENCE_US && !asked.is_interrupted {
+                if now - asked.since_us > TIMEOUT_US && !asked.is_interrupted {
                     asked.is_interrupted = true;
                     let _ = lab.interrupt(&person.console);
                 }
@@ -313,7 +313,7 @@ impl People {
             if verb == Verb::Delete {
                 wanted.is_over = true;
             }
-            let kubectl = person.dice.pick(&plane.kubectl.iter().collect::<Vec<_>>());
+            let kubectl = person.rng.pick(&plane.kubectl.iter().collect::<Vec<_>>());
             let line = wanted.line(verb).replacen("kubectl", kubectl, 1);
             if let Ok(exec) = lab.exec(&person.console, &line) {
                 person.asked = Some(Asked { exec, at, verb, since_us: now, is_interrupted: false });
@@ -327,7 +327,7 @@ impl People {
             let Some(asked) = person.asked.clone() else { continue };
             let Some((code, output)) = ended.remove(&asked.exec) else { continue };
             person.asked = None;
-            person.next_us = now + person.dice.below(person.pause_us);
+            person.next_us = now + person.rng.below(person.pause_us);
             let count = self.ops.entry(asked.verb.name()).or_default();
             let wanted = &mut person.objects[asked.at];
             let result = if code == 0 {
@@ -352,7 +352,8 @@ impl People {
                 Ok(())
             };
             if let Err(why) = result {
-                let text = format!("objects: {}: {why} ({:?} at {now})", wanted.told(), asked.verb);
+                let text =
+                    format!("objects: {}: {why} ({:?} at {now})", wanted.describe(), asked.verb);
                 self.failures.push(text);
             }
             // Deleting a namespace deletes its objects.
@@ -394,7 +395,7 @@ impl People {
             if !is_right {
                 failures.push(format!(
                     "objects: {} is {:?} and may be {:?}",
-                    wanted.told(),
+                    wanted.describe(),
                     there.map(|object| &object.value),
                     wanted.may_be
                 ));

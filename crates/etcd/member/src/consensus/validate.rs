@@ -15,7 +15,7 @@ use crate::limits::NUMBER_MAX;
 
 /// Whether a correct peer could have sent this message to a member with this log. `is_request`
 /// checks that an entry's data can be applied.
-pub(super) fn is_sound<T: Storage>(
+pub(super) fn is_valid_message<T: Storage>(
     message: &Message,
     log: &RaftLog<T>,
     is_request: impl Fn(&Bytes) -> bool,

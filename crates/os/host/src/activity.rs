@@ -27,7 +27,7 @@ const ENDED_MAX: usize = 256;
 type Range = (Vec<u8>, Vec<u8>);
 
 #[derive(Default)]
-pub(crate) struct Heard {
+pub(crate) struct ActivityLog {
     inner: RefCell<Inner>,
 }
 
@@ -51,7 +51,7 @@ struct Watchers {
     open: BTreeMap<i64, Range>,
 }
 
-impl Heard {
+impl ActivityLog {
     pub(crate) fn print(&self, now: Micros, bytes: &[u8]) {
         let mut inner = self.inner.borrow_mut();
         let bytes = &bytes[bytes.len().saturating_sub(PRINTED_BYTES_MAX)..];
@@ -151,7 +151,7 @@ mod tests {
 
     #[test]
     fn only_the_end_of_the_output_is_kept() {
-        let heard = Heard::default();
+        let heard = ActivityLog::default();
         heard.print(5, b"before");
         heard.print(6, &[b'x'; PRINTED_BYTES_MAX * 2]);
         heard.print(7, b"after");

@@ -8,12 +8,12 @@ use frame::{DrillAsk, Micros, Situation, Step};
 use judge::{FileKind, Files, Judge};
 use posix::{Kernel, Kind, path};
 
-use crate::heard::Heard;
+use crate::activity::ActivityLog;
 
 /// The host state that goal checks can read.
 pub(crate) struct HostFiles<'h> {
     pub(crate) kernel: &'h dyn Kernel,
-    pub(crate) heard: &'h Heard,
+    pub(crate) heard: &'h ActivityLog,
     pub(crate) env: &'h BTreeMap<String, String>,
 }
 

@@ -5,13 +5,14 @@
 //! member. A run is fully determined by its options and the user's inputs ([`Recorded`]), which
 //! [`Lab::trace_hash`] verifies.
 //!
-//! Not in this crate: branches, seeking, links and lessons.
+//! Module `step` runs the steps of lessons. Not in this crate: branches, seeking and links.
 
 #[cfg(feature = "host")]
 mod case_pki;
 mod clients;
 #[cfg(feature = "host")]
 mod conform;
+mod consoles;
 #[cfg(feature = "host")]
 mod drills;
 mod in_process;
@@ -19,7 +20,6 @@ mod load;
 mod machines;
 mod pace;
 mod script;
-mod seats;
 mod session;
 #[cfg(feature = "host")]
 mod sim;

@@ -3,7 +3,7 @@
 
 use golang::json::push_string;
 use golang::number::format_json_float;
-use serde_json::{Map, Number, Value};
+use serde_json::{Number, Value};
 
 /// In one line, as `json.Marshal`.
 pub fn compact(value: &Value) -> String {
@@ -17,14 +17,6 @@ pub fn indented(value: &Value) -> String {
     let mut text = String::new();
     write(value, Some("    "), 0, &mut text);
     text
-}
-
-/// The fields of an object, sorted by name. `serde_json` keeps insertion order instead if any crate
-/// in the build enables `preserve_order`.
-pub fn sorted(fields: &Map<String, Value>) -> Vec<(&String, &Value)> {
-    let mut sorted: Vec<(&String, &Value)> = fields.iter().collect();
-    sorted.sort_unstable_by_key(|(name, _)| *name);
-    sorted
 }
 
 /// A number as Go writes it.
@@ -59,7 +51,7 @@ fn write(value: &Value, indent: Option<&str>, depth: usize, text: &mut String) {
         }
         Value::Object(fields) if fields.is_empty() => text.push_str("{}"),
         Value::Object(fields) => {
-            for (at, (name, item)) in sorted(fields).into_iter().enumerate() {
+            for (at, (name, item)) in fields.iter().enumerate() {
                 text.push(if at == 0 { '{' } else { ',' });
                 line(depth + 1, text);
                 push_string(text, name);

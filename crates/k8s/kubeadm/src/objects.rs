@@ -65,7 +65,7 @@ pub(crate) fn config_map(namespace: &str, name: &str, key: &str, text: &str) -> 
 pub(crate) fn sign(map: &mut Value) {
     let mut digest = Sha256::new();
     let data = map["data"].as_object().cloned().unwrap_or_default();
-    for (_, text) in apimachinery::json::sorted(&data) {
+    for text in data.values() {
         digest.update(text.as_str().unwrap_or_default());
     }
     let hash: String = digest.finalize().iter().map(|byte| format!("{byte:02x}")).collect();

@@ -1,6 +1,5 @@
 //! Values as `fmt` prints them: `%v` in results, `%#v` where an error shows its object.
 
-use crate::json::sorted;
 use std::fmt::Write;
 
 use golang::number::format_float;
@@ -20,10 +19,8 @@ pub fn go_text(value: &Value) -> String {
             format!("[{}]", items.join(" "))
         }
         Value::Object(fields) => {
-            let fields: Vec<String> = sorted(fields)
-                .iter()
-                .map(|(name, value)| format!("{name}:{}", go_text(value)))
-                .collect();
+            let fields: Vec<String> =
+                fields.iter().map(|(name, value)| format!("{name}:{}", go_text(value))).collect();
             format!("map[{}]", fields.join(" "))
         }
     }
@@ -63,7 +60,7 @@ fn write_syntax(value: &Value, text: &mut String) {
         }
         Value::Object(fields) => {
             text.push_str("map[string]interface {}{");
-            for (at, (name, item)) in sorted(fields).into_iter().enumerate() {
+            for (at, (name, item)) in fields.iter().enumerate() {
                 let comma = if at > 0 { ", " } else { "" };
                 let _ = write!(text, "{comma}{}:", quote(name.as_bytes()));
                 write_syntax(item, text);

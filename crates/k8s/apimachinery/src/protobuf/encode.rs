@@ -5,7 +5,6 @@ use serde_json::{Map, Value};
 
 use super::wire::{put_block, put_number};
 use super::{PREFIX, json};
-use crate::json::sorted;
 use crate::kinds::{Kind, Shape, Type, time};
 
 /// `runtime.Unknown` around the object.
@@ -55,7 +54,7 @@ fn put(out: &mut Vec<u8>, number: u32, shape: &Shape, value: &Value) {
             }
         }
         Shape::Map(of) => {
-            for (name, value) in value.as_object().map(sorted).into_iter().flatten() {
+            for (name, value) in value.as_object().into_iter().flatten() {
                 let mut entry = Vec::new();
                 put_block(&mut entry, 1, name.as_bytes());
                 put(&mut entry, 2, of, value);

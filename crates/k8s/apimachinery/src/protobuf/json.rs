@@ -5,7 +5,6 @@ use std::cmp::Ordering;
 use golang::json::{push_string, string};
 use serde_json::{Map, Value};
 
-use crate::json::sorted;
 use crate::kinds::{Kind, Shape, Type};
 
 /// Parses JSON. Errors use the wording of Go's scanner.
@@ -31,7 +30,7 @@ pub(super) fn typed_line(kind: &Kind, typed: &Value) -> Vec<u8> {
 
 pub(super) fn text(value: &Value) -> String {
     let mut out = String::new();
-    plain(&mut out, value, &sorted);
+    plain(&mut out, value, &|entries| entries.iter().collect());
     out
 }
 

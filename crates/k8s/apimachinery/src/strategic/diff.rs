@@ -88,7 +88,7 @@ pub(super) fn fields(
         patch.extend(original.keys().filter(is_gone).map(|name| (name.clone(), Value::Null)));
     }
     if options.retain_keys {
-        let kept = crate::json::sorted(modified).into_iter().filter(|(_, value)| !value.is_null());
+        let kept = modified.iter().filter(|(_, value)| !value.is_null());
         let kept: Vec<Value> = kept.map(|(name, _)| name.as_str().into()).collect();
         let clears = original.iter().any(|(name, value)| !value.is_null() && is_gone(&name));
         if !kept.is_empty() && (!patch.is_empty() || clears) {

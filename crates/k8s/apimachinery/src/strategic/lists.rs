@@ -148,8 +148,6 @@ pub(super) fn print_list(items: &[Value]) -> String {
 }
 
 pub(super) fn print_fields(fields: &Fields) -> String {
-    let fields = crate::json::sorted(fields)
-        .into_iter()
-        .map(|(name, value)| format!("{name}:{}", print(value)));
+    let fields = fields.iter().map(|(name, value)| format!("{name}:{}", print(value)));
     format!("map[{}]", fields.collect::<Vec<_>>().join(" "))
 }

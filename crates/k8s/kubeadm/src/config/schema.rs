@@ -2,7 +2,7 @@
 //! messages of Go's strict decoder (`util/config/strict`). Kubelet and kube-proxy configurations
 //! are not checked.
 
-use apimachinery::{Value, json::sorted};
+use apimachinery::Value;
 
 /// A field's type, with its Go name.
 pub(super) enum Type {
@@ -230,7 +230,7 @@ fn look(
             return Ok(());
         }
         (Value::Object(given), Object(_, fields)) => {
-            for (name, value) in sorted(given) {
+            for (name, value) in given {
                 let dot = if path.is_empty() { "" } else { "." };
                 let path = format!("{path}{dot}{name}");
                 match fields.iter().find(|(own, _)| own == name) {

@@ -3,7 +3,6 @@
 use std::cmp::Ordering;
 
 use apimachinery::Value;
-use apimachinery::json::sorted;
 use apimachinery::jsonpath::go_text;
 
 use super::{Branch, GoTemplate, Node, Operand, Pipe};
@@ -117,8 +116,7 @@ impl Run {
                 items.into_iter().enumerate().map(|(at, item)| (at.into(), item)).collect()
             }
             Some(Value::Object(fields)) => {
-                let sorted = sorted(&fields).into_iter();
-                sorted.map(|(name, item)| (name.as_str().into(), item.clone())).collect()
+                fields.iter().map(|(name, item)| (name.as_str().into(), item.clone())).collect()
             }
             None | Some(Value::Null) => Vec::new(),
             Some(other) => {

@@ -2,8 +2,9 @@
 
 use std::ops::RangeInclusive;
 
+use proto::date::{DAY_S, civil};
+
 const MINUTE_S: i64 = 60;
-const DAY_S: i64 = 86_400;
 /// How many days ahead to search, since a schedule such as 30 February never fires.
 const LOOKS_DAYS: i64 = 5 * 366;
 const MONTHS: [&str; 12] =
@@ -184,7 +185,7 @@ impl Schedule {
 
 impl Fields {
     fn has_day(&self, day: i64) -> bool {
-        let (month, of_month) = date(day);
+        let (_, month, of_month) = civil(day);
         // The first day of Unix time was a Thursday.
         let (is_day, is_weekday) =
             (self.days.has(of_month), self.weekdays.has((day + 4).rem_euclid(7)));
@@ -194,18 +195,6 @@ impl Fields {
         };
         self.months.has(month) && is_either
     }
-}
-
-/// Month and day of the month, by the number of days since 1970. Years begin in March here, so that a leap day comes
-/// last.
-fn date(day: i64) -> (i64, i64) {
-    let day = day + 719_468;
-    let of_era = day.rem_euclid(146_097);
-    let year = (of_era - of_era / 1_460 + of_era / 36_524 - of_era / 146_096) / 365;
-    let of_year = of_era - (365 * year + year / 4 - year / 100);
-    let month = (5 * of_year + 2) / 153;
-    let of_month = of_year - (153 * month + 2) / 5 + 1;
-    (if month < 10 { month + 3 } else { month - 9 }, of_month)
 }
 
 #[cfg(test)]

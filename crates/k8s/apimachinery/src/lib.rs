@@ -10,6 +10,7 @@ pub mod cron;
 pub mod json;
 pub mod jsonpath;
 pub mod kinds;
+pub mod net;
 pub mod patch;
 pub mod protobuf;
 pub mod resources;

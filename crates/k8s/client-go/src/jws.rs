@@ -1,32 +1,26 @@
 //! The detached JWS with which a joining node verifies `cluster-info`
 //! (`cluster-bootstrap/token/jws`): HS256, keyed with a bootstrap token's secret.
 
+use hmac::{Hmac, KeyInit, Mac};
 use proto::base64::encode;
 use serde_json::json;
-use sha2::{Digest, Sha256};
+use sha2::Sha256;
 
 const LETTERS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-const BLOCK_BYTES: usize = 64;
 
 /// Signs `text` with a bootstrap token.
 pub fn sign(text: &str, id: &str, secret: &str) -> String {
     let head = json!({ "alg": "HS256", "kid": id }).to_string();
     let head = encode(LETTERS, head.as_bytes());
     let signed = format!("{head}.{}", encode(LETTERS, text.as_bytes()));
-    let signature = keyed(secret.as_bytes(), signed.as_bytes());
+    let signature = hmac_sha256(secret.as_bytes(), signed.as_bytes());
     format!("{head}..{}", encode(LETTERS, &signature))
 }
 
 /// HMAC with SHA-256 (RFC 2104).
-fn keyed(key: &[u8], text: &[u8]) -> Vec<u8> {
-    let mut block = [0; BLOCK_BYTES];
-    match key.len() {
-        0..=BLOCK_BYTES => block[..key.len()].copy_from_slice(key),
-        _ => block[..32].copy_from_slice(&Sha256::digest(key)),
-    }
-    let pad = |with: u8| block.map(|byte| byte ^ with);
-    let inner = Sha256::new().chain_update(pad(0x36)).chain_update(text).finalize();
-    Sha256::new().chain_update(pad(0x5c)).chain_update(inner).finalize().to_vec()
+fn hmac_sha256(key: &[u8], text: &[u8]) -> Vec<u8> {
+    let mac = Hmac::<Sha256>::new_from_slice(key).expect("HMAC accepts a key of any length");
+    mac.chain_update(text).finalize().into_bytes().to_vec()
 }
 
 #[cfg(test)]
@@ -54,6 +48,6 @@ mod tests {
     fn a_long_hmac_key_is_hashed_first() {
         let text = b"Test Using Larger Than Block-Size Key - Hash Key First";
         let start = [0x60, 0xe4, 0x31, 0x59, 0x1e, 0xe0, 0xb6, 0x7f];
-        assert_eq!(keyed(&[0xaa; 131], text)[..8], start);
+        assert_eq!(hmac_sha256(&[0xaa; 131], text)[..8], start);
     }
 }

@@ -6,6 +6,7 @@ use core::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::cell::Cell;
 
 use apimachinery::Value;
+use apimachinery::net::parse_cidr;
 use client_go::{Api, Flags, meta, record};
 use serde_json::json;
 
@@ -30,16 +31,13 @@ struct Block {
 impl Block {
     /// `10.244.0.0/16`.
     fn parse(text: &str) -> Result<Block, String> {
-        let wrong = || format!("invalid CIDR address: {text}");
-        let (address, prefix) = text.split_once('/').ok_or_else(wrong)?;
-        let (number, is_v4) = match address.parse().map_err(|_| wrong())? {
+        let (address, prefix) =
+            parse_cidr(text).ok_or_else(|| format!("invalid CIDR address: {text}"))?;
+        let (number, is_v4) = match address {
             IpAddr::V4(address) => (u128::from(u32::from(address)), true),
             IpAddr::V6(address) => (u128::from(address), false),
         };
-        let mut block = Block { first: 0, prefix: prefix.parse().map_err(|_| wrong())?, is_v4 };
-        if block.prefix > block.bits() {
-            return Err(wrong());
-        }
+        let mut block = Block { first: 0, prefix, is_v4 };
         block.first = number & !block.rest();
         Ok(block)
     }

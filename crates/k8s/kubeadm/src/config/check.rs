@@ -3,6 +3,7 @@
 use core::net::IpAddr;
 
 use apimachinery::Value;
+use apimachinery::net::parse_cidr;
 
 use super::{Config, text};
 use crate::copy_certs;
@@ -43,16 +44,9 @@ fn is_subdomain(name: &str) -> bool {
     name.split('.').all(fits)
 }
 
-/// Parses a CIDR into address and prefix length.
-fn network(text: &str) -> Option<(IpAddr, u32)> {
-    let (address, bits) = text.split_once('/')?;
-    let (address, bits): (IpAddr, u32) = (address.parse().ok()?, bits.parse().ok()?);
-    (bits <= if address.is_ipv4() { 32 } else { 128 }).then_some((address, bits))
-}
-
 /// The address at this index in a subnet.
 pub(super) fn address_in(subnet: &str, number: u32) -> Option<String> {
-    Some(match network(subnet)? {
+    Some(match parse_cidr(subnet)? {
         (IpAddr::V4(address), bits) => {
             let mask = u32::MAX.checked_shl(32 - bits).unwrap_or(0);
             core::net::Ipv4Addr::from((u32::from(address) & mask).checked_add(number)?).to_string()
@@ -115,7 +109,7 @@ impl Faults {
     }
 
     fn subnet(&mut self, field: &str, subnet: &str, least: u128) -> Option<(IpAddr, u32)> {
-        let Some((address, bits)) = network(subnet) else {
+        let Some((address, bits)) = parse_cidr(subnet) else {
             self.invalid(field, subnet, "couldn't parse subnet");
             return None;
         };

@@ -6,9 +6,9 @@ use apimachinery::Value;
 use serde_json::json;
 
 use super::change::send;
-use crate::client::Request;
+use crate::client::{Request, escaped};
 use crate::context::{Context, DryRun};
-use crate::describe::{Describer, controller, escaped, unix_s};
+use crate::describe::{Describer, controller, unix_s};
 use crate::failure::{Failure, Outcome, all};
 use crate::output::Printer;
 use crate::place::at;

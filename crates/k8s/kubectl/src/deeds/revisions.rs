@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 
 use apimachinery::{Value, kinds, strategic};
 
+use crate::client::escaped;
 use crate::context::Context;
-use crate::describe::{Describer, escaped, is_controlled_by, selector};
+use crate::describe::{Describer, is_controlled_by, selector};
 use crate::failure::{Failure, Outcome};
 use crate::requested::Target;
 

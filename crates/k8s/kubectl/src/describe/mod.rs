@@ -25,7 +25,7 @@ use apimachinery::Value;
 use crate::client::Failure;
 pub(crate) use page::{Page, taint};
 pub(crate) use pod::template;
-pub(crate) use related::{Describer, bare_template, escaped, is_controlled_by};
+pub(crate) use related::{Describer, bare_template, is_controlled_by};
 pub(crate) use time::unix_s;
 pub(crate) use value::{controller, selector};
 

@@ -4,9 +4,9 @@ use apimachinery::Value;
 
 use super::config::{cluster_head, head};
 use super::page::Page;
-use super::related::{Describer, escaped};
+use super::related::Describer;
 use super::value::{int, items, joined, label_set, show, show_or, text};
-use crate::client::Failure;
+use crate::client::{Failure, escaped};
 
 pub(super) async fn service(describer: &Describer<'_>, service: &Value) -> Page {
     let (metadata, spec) = (&service["metadata"], &service["spec"]);

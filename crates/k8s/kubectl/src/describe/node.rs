@@ -5,11 +5,11 @@
 use apimachinery::Value;
 
 use super::page::Page;
-use super::related::{Describer, escaped};
+use super::related::Describer;
 use super::resources::{Amounts, add, amounts, canonical, of_pod, percent};
 use super::time::{age, date};
 use super::value::{fields, items, joined, text};
-use crate::client::Failure;
+use crate::client::{Failure, escaped};
 use crate::quantity::Quantity;
 
 pub(super) async fn node(describer: &Describer<'_>, node: &Value) -> Result<Page, Failure> {

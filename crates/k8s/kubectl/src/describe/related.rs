@@ -6,7 +6,7 @@ use apimachinery::Value;
 use super::page::Page;
 use super::time;
 use super::value::{int, selector, text};
-use crate::client::{Api, Failure};
+use crate::client::{Api, Failure, escaped};
 
 /// The API client and options for describing objects.
 pub(crate) struct Describer<'a> {
@@ -223,16 +223,4 @@ fn without_empty(value: &Value) -> Value {
         Value::Bool(false) => Value::Null,
         other => other.clone(),
     }
-}
-
-/// `url.QueryEscape`
-pub(crate) fn escaped(text: &str) -> String {
-    let bytes = text.bytes().map(|byte| match byte {
-        b'A'..=b'Z' | b'a'..=b'z' | b'0'..=b'9' | b'-' | b'_' | b'.' | b'~' => {
-            char::from(byte).to_string()
-        }
-        b' ' => "+".into(),
-        other => format!("%{other:02X}"),
-    });
-    bytes.collect()
 }

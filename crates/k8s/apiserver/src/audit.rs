@@ -21,7 +21,7 @@ use proto::etcdserverpb::{TxnRequest, TxnResponse};
 use crate::request::Request;
 
 /// How long to wait for etcd's response to a write, which may arrive after its watch event.
-const NEWS_US: Micros = 100_000;
+const ATTRIBUTION_DELAY_US: Micros = 100_000;
 /// The name for a client that does not identify its program, as in `managedFields`.
 const NAMELESS: &str = "unknown";
 
@@ -200,8 +200,9 @@ impl Audit {
     }
 
     pub(crate) fn view(&self, now_us: Micros) -> ServerView {
-        let is_settled =
-            |write: &&WriteView| !write.program.is_empty() || write.written_us + NEWS_US <= now_us;
+        let is_settled = |write: &&WriteView| {
+            !write.program.is_empty() || write.written_us + ATTRIBUTION_DELAY_US <= now_us
+        };
         let (writes, leases) = (self.writes.borrow(), self.leases.borrow());
         let all = writes.iter().chain(leases.iter()).filter(is_settled);
         let mut writes: Vec<WriteView> = all.cloned().collect();
@@ -231,7 +232,7 @@ mod tests {
         for revision in 0..2 * WRITES_MAX as i64 {
             heard(&audit, 2 + revision, "/registry/leases/kube-system/kube-scheduler");
         }
-        let view = audit.view(NEWS_US);
+        let view = audit.view(ATTRIBUTION_DELAY_US);
         assert_eq!(view.writes.len(), WRITES_MAX + 1);
         assert_eq!(view.writes[0].key, "/registry/pods/leases/a");
     }

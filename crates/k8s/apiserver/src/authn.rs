@@ -15,8 +15,8 @@ use proto::base64::decode_padded;
 
 use crate::answer::Outcome;
 use crate::authz::{self, Mode, User};
-use crate::door::Entry;
 use crate::request::Request;
+use crate::secure_serving::Entry;
 use crate::serve::Server;
 use crate::tokens;
 

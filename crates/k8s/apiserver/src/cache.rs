@@ -27,7 +27,7 @@ const PAUSE_US: u64 = 200_000;
 /// A failing watch is retried for this long before the cache relists.
 const FAILS_US: u64 = 30_000_000;
 /// The retry window resets this long after its first failure.
-const CALM_US: u64 = 60_000_000;
+const RETRY_RESET_US: u64 = 60_000_000;
 
 /// One change to a key.
 #[derive(Clone, Debug)]
@@ -155,7 +155,7 @@ impl Cache {
         let answer = etcd.range(&all).await?;
         let revision = answer.header.map_or(0, |header| header.revision);
         let stored = |kv| {
-            let stored = Stored::of(etcd.vault(), kv, self.form);
+            let stored = Stored::of(etcd.encryption(), kv, self.form);
             (stored.key.clone(), Rc::new(stored))
         };
         let objects: Objects = answer.kvs.iter().map(stored).collect();
@@ -179,7 +179,7 @@ impl Cache {
                 Err(Over::Compacted) => break,
                 Err(Over::Failed(_)) => {
                     let now_us = etcd.kernel.now_us();
-                    let since_us = fails_since_us.filter(|since| now_us < since + CALM_US);
+                    let since_us = fails_since_us.filter(|since| now_us < since + RETRY_RESET_US);
                     let since_us = *fails_since_us.insert(since_us.unwrap_or(now_us));
                     if now_us > since_us + FAILS_US {
                         break;
@@ -197,7 +197,7 @@ impl Cache {
                 let is_put = event.r#type() == EventType::Put;
                 etcd.heard(write(kv, is_put, etcd.kernel.now_us()));
                 self.apply(String::from_utf8_lossy(&kv.key).into_owned(), kv.mod_revision, {
-                    is_put.then(|| Rc::new(Stored::of(etcd.vault(), kv, self.form)))
+                    is_put.then(|| Rc::new(Stored::of(etcd.encryption(), kv, self.form)))
                 });
             }
         }

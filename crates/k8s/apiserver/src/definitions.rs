@@ -15,7 +15,7 @@ use crate::answer::{Cause, Named};
 use crate::bootstrap;
 use crate::cache::Cache;
 use crate::meta;
-use crate::objects::{Next, Place};
+use crate::objects::{Next, ObjectRef};
 use crate::registry::{Column, Resource, ScalePaths};
 use crate::serve::Server;
 use crate::storage::Form;
@@ -294,7 +294,7 @@ pub(crate) async fn control(server: Rc<Server>) {
         }
         for stored in all {
             if let Ok(definition) = &stored.object {
-                tend(&server, &own, definition).await;
+                reconcile(&server, &own, definition).await;
             }
         }
         // The controller's own writes come back through the watch.
@@ -305,10 +305,10 @@ pub(crate) async fn control(server: Rc<Server>) {
 }
 
 /// Performs the next reconcile step for a CRD. Failures are retried on the next change.
-async fn tend(server: &Rc<Server>, own: &Resource, definition: &Value) {
+async fn reconcile(server: &Rc<Server>, own: &Resource, definition: &Value) {
     let now = meta::now(&server.kernel);
     let name = meta::text(definition, "name");
-    let place = Place { server, resource: own, namespace: None, name, subresource: "" };
+    let place = ObjectRef { server, resource: own, namespace: None, name, subresource: "" };
     if !definition["metadata"]["deletionTimestamp"].is_null() {
         return clean_up(server, &place, definition).await;
     }
@@ -363,7 +363,7 @@ fn install(server: &Rc<Server>, definition: &Value) {
 }
 
 /// Deletes all objects of a resource, then removes the CRD's finalizer.
-async fn clean_up(server: &Rc<Server>, place: &Place<'_>, definition: &Value) {
+async fn clean_up(server: &Rc<Server>, place: &ObjectRef<'_>, definition: &Value) {
     let finalizers = definition["metadata"]["finalizers"].as_array().cloned().unwrap_or_default();
     if !finalizers.iter().any(|it| it == CLEANUP) {
         return;

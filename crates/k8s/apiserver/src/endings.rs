@@ -13,17 +13,17 @@ use crate::meta;
 const GRACE_S: u64 = 30;
 
 /// How long lookups of a namespace bypass the cache after a delete request (`forceLiveLookupTTL`).
-const ASKED_ANEW_US: u64 = 30_000_000;
+const FORCE_LIVE_LOOKUP_US: u64 = 30_000_000;
 
 /// Namespaces recently deleted through this server, for which the cache may be stale.
 #[derive(Default)]
-pub(crate) struct EndingNamespaces(RefCell<BTreeMap<String, u64>>);
+pub(crate) struct TerminatingNamespaces(RefCell<BTreeMap<String, u64>>);
 
-impl EndingNamespaces {
+impl TerminatingNamespaces {
     pub(crate) fn add(&self, name: &str, now_us: u64) {
         let mut until_us = self.0.borrow_mut();
         until_us.retain(|_, until_us| *until_us > now_us);
-        until_us.insert(name.into(), now_us + ASKED_ANEW_US);
+        until_us.insert(name.into(), now_us + FORCE_LIVE_LOOKUP_US);
     }
 
     pub(crate) fn is_one(&self, name: &str, now_us: u64) -> bool {

@@ -16,7 +16,7 @@ use crate::owners;
 use crate::table::put_at;
 
 /// Metadata fields that have no manager.
-const OF_NOBODY: [&str; 9] = [
+const UNMANAGED_METADATA: [&str; 9] = [
     "creationTimestamp",
     "deletionGracePeriodSeconds",
     "deletionTimestamp",
@@ -152,7 +152,7 @@ fn managed(object: &Value, kind: Option<&'static Kind>) -> Value {
     let mut rest = all_but(object, &["apiVersion", "kind", "metadata"]);
     if rest.is_object() {
         rest["metadata"] =
-            object.get("metadata").map_or(json!({}), |meta| all_but(meta, &OF_NOBODY));
+            object.get("metadata").map_or(json!({}), |meta| all_but(meta, &UNMANAGED_METADATA));
     }
     owners::seen(&rest, kind.map(Kind::get))
 }

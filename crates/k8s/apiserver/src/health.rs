@@ -15,7 +15,7 @@ use crate::serve::Server;
 
 /// The condition that a check tests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Looks {
+enum CheckKind {
     /// Always passes.
     Lives,
     /// etcd answers within `--etcd-healthcheck-timeout`.
@@ -33,44 +33,44 @@ const LIVING: [&str; 2] = ["healthz", "livez"];
 const READY: [&str; 1] = ["readyz"];
 
 /// The checks in output order, each with the endpoints that include it.
-const CHECKS: &[(&str, &[&str], Looks)] = &[
-    ("ping", &ALL, Looks::Lives),
-    ("log", &ALL, Looks::Lives),
-    ("loopback-serving-certificate", &LIVING, Looks::Lives),
-    ("etcd", &ALL, Looks::Etcd),
-    ("etcd-readiness", &READY, Looks::EtcdReadiness),
-    ("informer-sync", &READY, Looks::Informers),
-    ("poststarthook/start-apiserver-admission-initializer", &ALL, Looks::Lives),
-    ("poststarthook/generic-apiserver-start-informers", &ALL, Looks::Lives),
-    ("poststarthook/priority-and-fairness-config-consumer", &ALL, Looks::Lives),
-    ("poststarthook/priority-and-fairness-filter", &ALL, Looks::Lives),
-    ("poststarthook/storage-object-count-tracker-hook", &ALL, Looks::Lives),
-    ("poststarthook/start-apiextensions-informers", &ALL, Looks::Lives),
-    ("poststarthook/start-apiextensions-controllers", &ALL, Looks::Lives),
-    ("poststarthook/crd-informer-synced", &ALL, Looks::Informers),
-    ("poststarthook/start-system-namespaces-controller", &ALL, Looks::Lives),
-    ("poststarthook/peer-endpoint-reconciler-controller", &ALL, Looks::Lives),
-    ("poststarthook/start-cluster-authentication-info-controller", &ALL, Looks::Lives),
-    ("poststarthook/start-kube-apiserver-identity-lease-controller", &ALL, Looks::Lives),
-    ("poststarthook/start-kube-apiserver-identity-lease-garbage-collector", &ALL, Looks::Lives),
-    ("poststarthook/start-legacy-token-tracking-controller", &ALL, Looks::Lives),
-    ("poststarthook/start-service-ip-repair-controllers", &ALL, Looks::Lives),
-    ("poststarthook/rbac/bootstrap-roles", &ALL, Looks::Bootstrap),
-    ("poststarthook/scheduling/bootstrap-system-priority-classes", &ALL, Looks::Bootstrap),
-    ("poststarthook/priority-and-fairness-config-producer", &ALL, Looks::Bootstrap),
-    ("poststarthook/bootstrap-controller", &ALL, Looks::Lives),
-    ("poststarthook/start-kubernetes-service-cidr-controller", &ALL, Looks::Lives),
-    ("poststarthook/aggregator-reload-proxy-client-cert", &ALL, Looks::Lives),
-    ("poststarthook/start-kube-aggregator-informers", &ALL, Looks::Lives),
-    ("poststarthook/apiservice-status-local-available-controller", &ALL, Looks::Lives),
-    ("poststarthook/apiservice-status-remote-available-controller", &ALL, Looks::Lives),
-    ("poststarthook/apiservice-registration-controller", &ALL, Looks::Lives),
-    ("poststarthook/apiservice-discovery-controller", &ALL, Looks::Lives),
-    ("poststarthook/kube-apiserver-autoregistration", &ALL, Looks::Lives),
-    ("autoregister-completion", &ALL, Looks::Bootstrap),
-    ("poststarthook/apiservice-openapi-controller", &ALL, Looks::Lives),
-    ("poststarthook/apiservice-openapiv3-controller", &ALL, Looks::Lives),
-    ("shutdown", &READY, Looks::Lives),
+const CHECKS: &[(&str, &[&str], CheckKind)] = &[
+    ("ping", &ALL, CheckKind::Lives),
+    ("log", &ALL, CheckKind::Lives),
+    ("loopback-serving-certificate", &LIVING, CheckKind::Lives),
+    ("etcd", &ALL, CheckKind::Etcd),
+    ("etcd-readiness", &READY, CheckKind::EtcdReadiness),
+    ("informer-sync", &READY, CheckKind::Informers),
+    ("poststarthook/start-apiserver-admission-initializer", &ALL, CheckKind::Lives),
+    ("poststarthook/generic-apiserver-start-informers", &ALL, CheckKind::Lives),
+    ("poststarthook/priority-and-fairness-config-consumer", &ALL, CheckKind::Lives),
+    ("poststarthook/priority-and-fairness-filter", &ALL, CheckKind::Lives),
+    ("poststarthook/storage-object-count-tracker-hook", &ALL, CheckKind::Lives),
+    ("poststarthook/start-apiextensions-informers", &ALL, CheckKind::Lives),
+    ("poststarthook/start-apiextensions-controllers", &ALL, CheckKind::Lives),
+    ("poststarthook/crd-informer-synced", &ALL, CheckKind::Informers),
+    ("poststarthook/start-system-namespaces-controller", &ALL, CheckKind::Lives),
+    ("poststarthook/peer-endpoint-reconciler-controller", &ALL, CheckKind::Lives),
+    ("poststarthook/start-cluster-authentication-info-controller", &ALL, CheckKind::Lives),
+    ("poststarthook/start-kube-apiserver-identity-lease-controller", &ALL, CheckKind::Lives),
+    ("poststarthook/start-kube-apiserver-identity-lease-garbage-collector", &ALL, CheckKind::Lives),
+    ("poststarthook/start-legacy-token-tracking-controller", &ALL, CheckKind::Lives),
+    ("poststarthook/start-service-ip-repair-controllers", &ALL, CheckKind::Lives),
+    ("poststarthook/rbac/bootstrap-roles", &ALL, CheckKind::Bootstrap),
+    ("poststarthook/scheduling/bootstrap-system-priority-classes", &ALL, CheckKind::Bootstrap),
+    ("poststarthook/priority-and-fairness-config-producer", &ALL, CheckKind::Bootstrap),
+    ("poststarthook/bootstrap-controller", &ALL, CheckKind::Lives),
+    ("poststarthook/start-kubernetes-service-cidr-controller", &ALL, CheckKind::Lives),
+    ("poststarthook/aggregator-reload-proxy-client-cert", &ALL, CheckKind::Lives),
+    ("poststarthook/start-kube-aggregator-informers", &ALL, CheckKind::Lives),
+    ("poststarthook/apiservice-status-local-available-controller", &ALL, CheckKind::Lives),
+    ("poststarthook/apiservice-status-remote-available-controller", &ALL, CheckKind::Lives),
+    ("poststarthook/apiservice-registration-controller", &ALL, CheckKind::Lives),
+    ("poststarthook/apiservice-discovery-controller", &ALL, CheckKind::Lives),
+    ("poststarthook/kube-apiserver-autoregistration", &ALL, CheckKind::Lives),
+    ("autoregister-completion", &ALL, CheckKind::Bootstrap),
+    ("poststarthook/apiservice-openapi-controller", &ALL, CheckKind::Lives),
+    ("poststarthook/apiservice-openapiv3-controller", &ALL, CheckKind::Lives),
+    ("shutdown", &READY, CheckKind::Lives),
 ];
 
 /// The state behind the checks.
@@ -119,19 +119,19 @@ impl Health {
         self.etcd.look(server).await
     }
 
-    async fn check(&self, server: &Rc<Server>, looks: Looks) -> Result<(), String> {
+    async fn check(&self, server: &Rc<Server>, looks: CheckKind) -> Result<(), String> {
         let is_so = |is_so: bool, why: &str| if is_so { Ok(()) } else { Err(why.to_string()) };
         match looks {
-            Looks::Lives => Ok(()),
-            Looks::Etcd => self.etcd.look(server).await,
-            Looks::EtcdReadiness => self.readiness.look(server).await,
-            Looks::Informers => {
+            CheckKind::Lives => Ok(()),
+            CheckKind::Etcd => self.etcd.look(server).await,
+            CheckKind::EtcdReadiness => self.readiness.look(server).await,
+            CheckKind::Informers => {
                 let all = server.registry.all();
                 let own = all.iter().find(|resource| resource.is_definition());
                 let is_there = own.is_some_and(|own| own.cache.revision() > 0);
                 is_so(is_there, "informers not started yet")
             }
-            Looks::Bootstrap => is_so(self.has_begun.get(), "not finished"),
+            CheckKind::Bootstrap => is_so(self.has_begun.get(), "not finished"),
         }
     }
 }
@@ -158,7 +158,7 @@ async fn whole(
     server: &Rc<Server>,
     request: &Request,
     root: &str,
-    checks: impl Iterator<Item = &(&'static str, &'static [&'static str], Looks)>,
+    checks: impl Iterator<Item = &(&'static str, &'static [&'static str], CheckKind)>,
 ) -> Response {
     let excluded: Vec<&str> = request.queries("exclude").collect();
     let (mut text, mut has_failed, mut known) = (String::new(), false, Vec::new());

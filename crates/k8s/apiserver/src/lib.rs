@@ -3,9 +3,9 @@
 //! Mirrors `k8s.io/apiserver`: a request becomes the same transaction as upstream ([`storage`]),
 //! lists and watches are served from a cache fed by one etcd watch ([`cache`]), and an object's
 //! `resourceVersion` is its key's revision. [`definitions`] adds custom resources. The layers, from
-//! the outside in: `program` and `flags`, `door` (TLS), `authn` and `authz`, `serve` (routing),
-//! `objects`, `lists` and `watches` (verbs), `registry` (the served resources), `storage`, `vault`
-//! (encryption at rest), `etcd`.
+//! the outside in: `program` and `flags`, `secure_serving` (TLS), `authn` and `authz`, `serve`
+//! (routing), `objects`, `lists` and `watches` (verbs), `registry` (the served resources),
+//! `storage`, `encryption` (at rest), `etcd`.
 //!
 //! `apiextensions-apiserver` is the subset that serves only custom resources. Aggregation and
 //! admission webhooks are left out.
@@ -23,15 +23,15 @@ mod built_in;
 mod cache;
 mod components;
 mod definitions;
-mod door;
+mod encryption;
 mod endings;
 mod etcd;
 mod events;
 mod fields;
 mod flags;
 mod health;
+mod inspect;
 mod left_out;
-mod letter;
 mod lists;
 mod log;
 mod meta;
@@ -45,6 +45,7 @@ mod registry;
 mod request;
 mod reviews;
 mod schema;
+mod secure_serving;
 mod serve;
 #[cfg(feature = "stand-in")]
 mod stand_in;
@@ -53,7 +54,6 @@ mod table;
 #[cfg(test)]
 mod tests;
 mod tokens;
-mod vault;
 mod watches;
 
 use frame::kubernetes::{KubeAsk, KubeTold};
@@ -66,7 +66,7 @@ pub fn ask(kernel: &dyn Kernel, question: KubeAsk) -> KubeTold {
             Some(audit) => KubeTold::Server(audit.view(kernel.now_us())),
             None => KubeTold::Nothing,
         },
-        KubeAsk::Open { value } => KubeTold::Letter(letter::open(&value)),
+        KubeAsk::Open { value } => KubeTold::Letter(inspect::open(&value)),
     }
 }
 

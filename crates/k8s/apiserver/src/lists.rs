@@ -158,7 +158,8 @@ impl Scope<'_> {
             ..RangeRequest::default()
         };
         let answer = self.server.etcd.range(&range).await?;
-        let stored = |kv| Rc::new(Stored::of(self.server.etcd.vault(), kv, self.resource.form));
+        let stored =
+            |kv| Rc::new(Stored::of(self.server.etcd.encryption(), kv, self.resource.form));
         let now = answer.header.map_or(0, |header| header.revision);
         Ok((answer.kvs.iter().map(stored).collect(), now))
     }

@@ -14,7 +14,7 @@ use proto::Metadata;
 use proto::http::{self, METHOD};
 
 use crate::answer::{Outcome, bad_request, internal, refused};
-use crate::objects::Place;
+use crate::objects::ObjectRef;
 use crate::request::{Request, Target};
 use crate::serve::Server;
 
@@ -36,9 +36,9 @@ async fn place(
 ) -> Outcome<(String, String)> {
     let object = async |plural: &str, namespace: Option<&str>, name: &str| -> Outcome<Value> {
         let resource =
-            server.registry.get("", "v1", plural).ok_or_else(crate::objects::nothing_there)?;
+            server.registry.get("", "v1", plural).ok_or_else(crate::objects::resource_not_found)?;
         server.follow(&resource);
-        Place { server, resource: &resource, namespace, name, subresource: "" }.get().await
+        ObjectRef { server, resource: &resource, namespace, name, subresource: "" }.get().await
     };
     let name = target.name.as_deref().unwrap_or_default();
     let namespace = target.namespace.as_deref();

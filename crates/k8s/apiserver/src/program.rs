@@ -12,14 +12,14 @@ use pki::{KeyPair, pool};
 use posix::{Exit, Process, ToolResult};
 use serde_json::json;
 
-use crate::door::{Door, Entry, Material};
+use crate::encryption::Encryption;
 use crate::etcd::{self, Client, Etcd, Settings};
 use crate::flags::{Flags, Override, Unfit};
 use crate::log::Log;
 use crate::registry::Resource;
+use crate::secure_serving::{Entry, Material, TlsListener};
 use crate::serve::{Server, serve};
 use crate::tokens::Signer;
-use crate::vault::Vault;
 use crate::{bootstrap, definitions};
 
 const RELOAD_US: u64 = 60_000_000;
@@ -74,16 +74,17 @@ async fn run(process: Process, has_all: bool) -> ToolResult {
             return failed(&process, &why).await;
         }
     };
-    let door = match material(&process, &flags).and_then(|it| Door::new(kernel.clone(), &it)) {
-        Ok(door) => door,
-        Err(why) => return failed(&process, &why).await,
-    };
-    let vault = match vault(&process, &flags) {
-        Ok(vault) => vault,
+    let tls_listener =
+        match material(&process, &flags).and_then(|it| TlsListener::new(kernel.clone(), &it)) {
+            Ok(tls_listener) => tls_listener,
+            Err(why) => return failed(&process, &why).await,
+        };
+    let encryption = match encryption(&process, &flags) {
+        Ok(encryption) => encryption,
         Err(why) => return failed(&process, &why).await,
     };
     log.line('I', "instance.go:244", "Using reconciler: lease").await;
-    let etcd = connect(&process, &flags, vault, &log).await?;
+    let etcd = connect(&process, &flags, encryption, &log).await?;
     let signer = match signer(&process, &flags) {
         Ok(signer) => signer,
         Err(why) => return failed(&process, &why).await,
@@ -125,7 +126,7 @@ async fn run(process: Process, has_all: bool) -> ToolResult {
     log.line('I', "secure_serving.go:216", &text).await;
     loop {
         let caller = listener.accept().await;
-        match door.enter(&*caller) {
+        match tls_listener.enter(&*caller) {
             Entry::Answered => {}
             entry => running.0.spawn(serve(server.clone(), caller, entry)),
         }
@@ -186,7 +187,7 @@ fn signer(process: &Process, flags: &Flags) -> Result<Signer, String> {
     let (name, issuer) =
         (flags.text("service-account-signing-key-file"), flags.text("service-account-issuer"));
     if name.is_empty() {
-        return Ok(Signer::of_chance(&*process.kernel, issuer));
+        return Ok(Signer::with_random_key(&*process.kernel, issuer));
     }
     let key = pki::PrivateKey::parse_pem(&read(process, name)?);
     let key = key.map_err(|_| {
@@ -196,17 +197,17 @@ fn signer(process: &Process, flags: &Flags) -> Result<Signer, String> {
 }
 
 /// Loads the configuration for encryption at rest.
-fn vault(process: &Process, flags: &Flags) -> Result<Vault, String> {
+fn encryption(process: &Process, flags: &Flags) -> Result<Encryption, String> {
     let name = flags.text("encryption-provider-config");
     if name.is_empty() {
-        return Ok(Vault::default());
+        return Ok(Encryption::default());
     }
     let text = read(process, name).map_err(|why| {
         let name = golang::quote::quote(name.as_bytes());
         let file = format!("error reading encryption provider configuration file {name}: {why}");
         format!("error while parsing file: error while loading file: {file}")
     })?;
-    Vault::new(&flags.prefix(), name, &String::from_utf8_lossy(&text))
+    Encryption::new(&flags.prefix(), name, &String::from_utf8_lossy(&text))
 }
 
 /// Reloads the encryption configuration every minute, keeping the old one while the file is
@@ -214,8 +215,8 @@ fn vault(process: &Process, flags: &Flags) -> Result<Vault, String> {
 async fn reload(server: Rc<Server>, process: Process, flags: Flags, log: Log) {
     loop {
         server.kernel.sleep_us(RELOAD_US).await;
-        match vault(&process, &flags) {
-            Ok(vault) => server.etcd.vault().replace(vault),
+        match encryption(&process, &flags) {
+            Ok(encryption) => server.etcd.encryption().replace(encryption),
             Err(why) => {
                 let name = flags.text("encryption-provider-config");
                 let why = format!("error processing encryption config file {name}: {why}");
@@ -228,7 +229,12 @@ async fn reload(server: Rc<Server>, process: Process, flags: Flags, log: Log) {
 
 /// Creates the etcd clients and waits for the main one to connect. On failure the program exits as
 /// with klog's `Fatal`.
-async fn connect(process: &Process, flags: &Flags, vault: Vault, log: &Log) -> Result<Etcd, Exit> {
+async fn connect(
+    process: &Process,
+    flags: &Flags,
+    encryption: Encryption,
+    log: &Log,
+) -> Result<Etcd, Exit> {
     let connected = match etcd_tls(process, flags) {
         Err(why) => Err(why),
         Ok(tls) => {
@@ -239,7 +245,7 @@ async fn connect(process: &Process, flags: &Flags, vault: Vault, log: &Log) -> R
                 let settings = Settings {
                     prefix: flags.prefix(),
                     log: log.clone(),
-                    vault,
+                    encryption,
                     keeps_json: flags.text("storage-media-type") == "application/json",
                     has_cache: flags.is_set("watch-cache"),
                     others: others(flags, new),

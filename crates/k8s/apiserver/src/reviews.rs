@@ -11,7 +11,7 @@ use proto::http::Response;
 use serde_json::json;
 
 use crate::answer::{Cause, Named, Outcome, json_body, refused};
-use crate::authz::{self, User, What, Wish};
+use crate::authz::{self, Attributes, User, What};
 use crate::meta;
 use crate::request::{Request, Target};
 use crate::serve::Server;
@@ -60,8 +60,10 @@ async fn access(server: &Rc<Server>, request: &Request, of_self: bool) -> Outcom
         let named = Named { group, plural: String::new(), kind: String::new() };
         return Err(named.invalid("", &[cause]));
     }
-    let wish = match of_objects.is_null() {
-        true => Wish { verb: text(of_paths, "verb"), what: What::Path(text(of_paths, "path")) },
+    let attributes = match of_objects.is_null() {
+        true => {
+            Attributes { verb: text(of_paths, "verb"), what: What::Path(text(of_paths, "path")) }
+        }
         false => {
             let target = Target {
                 group: text(of_objects, "group"),
@@ -71,14 +73,14 @@ async fn access(server: &Rc<Server>, request: &Request, of_self: bool) -> Outcom
                 name: some(text(of_objects, "name")),
                 subresource: some(text(of_objects, "subresource")),
             };
-            Wish { verb: text(of_objects, "verb"), what: What::Objects(target) }
+            Attributes { verb: text(of_objects, "verb"), what: What::Objects(target) }
         }
     };
     let groups = spec["groups"].as_array().into_iter().flatten();
     let groups = groups.filter_map(|group| group.as_str().map(String::from));
     let other = User { name: text(spec, "user"), groups: groups.collect() };
     let user = if of_self { &request.user } else { &other };
-    let status = match authz::decide(server, user, &wish).await {
+    let status = match authz::decide(server, user, &attributes).await {
         Ok(reason) if reason.is_empty() => json!({ "allowed": true }),
         Ok(reason) => json!({ "allowed": true, "reason": reason }),
         Err(why) if why.is_empty() => json!({ "allowed": false }),

@@ -22,16 +22,16 @@ use crate::answer::{
 };
 use crate::audit::Origin;
 use crate::authz::{self, Mode};
-use crate::door::{self, Entry};
-use crate::endings::EndingNamespaces;
+use crate::endings::TerminatingNamespaces;
 use crate::etcd::Etcd;
 use crate::health::{self, Health};
 use crate::lists::{Scope, wants_table};
 use crate::nodes;
-use crate::objects::{DeleteOptions, Place, name_of, nothing_there};
+use crate::objects::{DeleteOptions, ObjectRef, name_of, resource_not_found};
 use crate::openapi;
 use crate::registry::{Registry, Resource, group_version};
 use crate::request::{Request, Target};
+use crate::secure_serving::{self, Entry};
 use crate::table::{list_table, table};
 use crate::tokens::{self, Signer};
 use crate::{authn, components, events, left_out, reviews};
@@ -48,7 +48,7 @@ pub(crate) struct Server {
     pub(crate) modes: RefCell<Vec<Mode>>,
     /// Gives out the tokens of service accounts.
     pub(crate) signer: Signer,
-    pub(crate) ending_namespaces: EndingNamespaces,
+    pub(crate) ending_namespaces: TerminatingNamespaces,
     tasks: RefCell<Vec<TaskId>>,
 }
 
@@ -62,7 +62,7 @@ impl Server {
         let (registry, tasks) = (Registry::default(), RefCell::default());
         let health = Health::new(etcd.settings.health_us, etcd.settings.ready_us);
         let modes = RefCell::new(vec![Mode::AlwaysAllow]);
-        let ending_namespaces = EndingNamespaces::default();
+        let ending_namespaces = TerminatingNamespaces::default();
         Rc::new(Server {
             kernel,
             etcd,
@@ -120,7 +120,7 @@ pub(crate) async fn serve(server: Rc<Server>, caller: Box<dyn Caller>, entry: En
     let mut request = Request::new(message);
     match authn::identify(&server, entry, &request).await {
         Ok(user) => request.user = user,
-        Err(status) => return door::answer(&*caller, &refused(&status)),
+        Err(status) => return secure_serving::answer(&*caller, &refused(&status)),
     }
     let origin = Origin::new(&request, caller.from(), asked_us);
     server.etcd.audit.serve(&origin, respond(&server, caller, &request, &origin)).await;
@@ -230,7 +230,7 @@ async fn of_resource(
 ) -> Outcome<Answer> {
     let namespace = target.namespace.as_deref();
     if target.name.is_some() && resource.is_namespaced != namespace.is_some() {
-        return Err(nothing_there());
+        return Err(resource_not_found());
     }
     let scope = Scope { server, resource, namespace };
     let subresource = target.subresource.as_deref().unwrap_or_default();
@@ -245,16 +245,16 @@ async fn of_resource(
         _ => false,
     };
     if !is_served {
-        return Err(nothing_there());
+        return Err(resource_not_found());
     }
     // An approval is a status update with separate permissions.
     let subresource = if subresource == "approval" { "status" } else { subresource };
-    let place = |name| Place { server, resource, namespace, name, subresource };
+    let place = |name| ObjectRef { server, resource, namespace, name, subresource };
     let (status, object, mut warnings) = match (request.method.as_str(), target.name.as_deref()) {
         ("GET", Some(name)) => (200, place(name).get().await?, Vec::new()),
         ("GET", None) => {
             let (objects, meta) = scope.list(request).await?;
-            if let Some(wanted) = still_to_come(request, &meta) {
+            if let Some(wanted) = future_revision(request, &meta) {
                 return late(server, request, wanted, &meta).await;
             }
             return Ok((200, listed(server, request, resource, &objects, meta), Vec::new()));
@@ -301,7 +301,7 @@ async fn of_resource(
             for object in &objects {
                 let text = |field: &str| object["metadata"][field].as_str().map(String::from);
                 let (namespace, name) = (text("namespace"), text("name").unwrap_or_default());
-                let place = Place {
+                let place = ObjectRef {
                     server,
                     resource,
                     namespace: namespace.as_deref(),
@@ -321,7 +321,7 @@ async fn of_resource(
 }
 
 /// The requested minimum revision of a list, if it is in the future.
-fn still_to_come(request: &Request, meta: &Value) -> Option<u64> {
+fn future_revision(request: &Request, meta: &Value) -> Option<u64> {
     let wanted = request.query("resourceVersion")?.parse::<u64>().ok()?;
     let now = meta["resourceVersion"].as_str()?.parse::<u64>().ok()?;
     let waits = request.query("resourceVersionMatch") != Some("Exact");
@@ -333,10 +333,10 @@ fn still_to_come(request: &Request, meta: &Value) -> Option<u64> {
 async fn late(server: &Server, request: &Request, wanted: u64, meta: &Value) -> Outcome<Answer> {
     let asked = request.query("timeout").and_then(|text| golang::duration::parse_ns(text).ok());
     let patience_us = asked.and_then(|ns| u64::try_from(ns / 1_000).ok()).unwrap_or(u64::MAX);
-    server.kernel.sleep_us(patience_us.min(PATIENCE_US)).await;
+    server.kernel.sleep_us(patience_us.min(REVISION_WAIT_US)).await;
     let now = meta["resourceVersion"].as_str().unwrap_or_default();
     let text = format!("Too large resource version: {wanted}, current: {now}");
-    if patience_us >= PATIENCE_US {
+    if patience_us >= REVISION_WAIT_US {
         return Err(Status::new(504, "Timeout", text));
     }
     // This response has no `kind`, so clients cannot decode it as a Status.
@@ -487,7 +487,7 @@ fn resource_list(server: &Server, in_group: &str, version: &str) -> Option<Strin
 
 const VERSION: &str = "v1.37.2";
 /// How long a list waits for a revision.
-const PATIENCE_US: u64 = 3_000_000;
+const REVISION_WAIT_US: u64 = 3_000_000;
 
 /// Versions by group.
 fn groups(server: &Server) -> BTreeMap<String, Vec<String>> {

@@ -12,8 +12,8 @@ use proto::etcdserverpb::{
 };
 use proto::mvccpb::KeyValue;
 
+use crate::encryption::{Encryption, Opened};
 use crate::etcd::{Etcd, Failure, operation};
-use crate::vault::{Opened, Vault};
 
 /// The storage encoding of a resource.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -38,10 +38,10 @@ pub(crate) struct Stored {
 }
 
 impl Stored {
-    pub(crate) fn of(vault: &Vault, kv: &KeyValue, form: Form) -> Stored {
+    pub(crate) fn of(encryption: &Encryption, kv: &KeyValue, form: Form) -> Stored {
         let key = String::from_utf8_lossy(&kv.key).into_owned();
         let revision = kv.mod_revision;
-        let (object, is_stale) = match vault.open(&key, &kv.value) {
+        let (object, is_stale) = match encryption.open(&key, &kv.value) {
             Ok(Opened { value, is_stale }) => {
                 let object = match form {
                     Form::BuiltIn => protobuf::decode(&value),
@@ -142,7 +142,7 @@ pub(crate) async fn put(
     revision: i64,
     lease: i64,
 ) -> Result<Written, Failure> {
-    let value = etcd.vault().seal(&etcd.kernel, key, value);
+    let value = etcd.encryption().seal(&etcd.kernel, key, value);
     let put =
         PutRequest { key: Bytes::from(key.to_string()), value, lease, ..PutRequest::default() };
     conditional(etcd, key, revision, Request::RequestPut(put)).await
@@ -155,7 +155,7 @@ pub(crate) async fn delete(etcd: &Etcd, key: &str, revision: i64) -> Result<Writ
 }
 
 pub(crate) async fn get(etcd: &Etcd, key: &str, form: Form) -> Result<Option<Stored>, Failure> {
-    Ok(etcd.range(&read(key)).await?.kvs.first().map(|kv| Stored::of(etcd.vault(), kv, form)))
+    Ok(etcd.range(&read(key)).await?.kvs.first().map(|kv| Stored::of(etcd.encryption(), kv, form)))
 }
 
 #[cfg(test)]

@@ -14,7 +14,7 @@ use serde_json::json;
 use crate::answer::{Cause, Outcome};
 use crate::authz::User;
 use crate::meta::text;
-use crate::objects::Place;
+use crate::objects::ObjectRef;
 use crate::request::Request;
 use crate::serve::Server;
 
@@ -34,18 +34,18 @@ impl Signer {
     }
 
     /// Generates a random key, for a server that was given none.
-    pub(crate) fn of_chance(kernel: &dyn posix::Kernel, issuer: &str) -> Signer {
+    pub(crate) fn with_random_key(kernel: &dyn posix::Kernel, issuer: &str) -> Signer {
         let seed: Vec<u8> = (0..4).flat_map(|_| kernel.random_u64().to_le_bytes()).collect();
         Signer::new(PrivateKey::from_seed(&seed), issuer)
     }
 }
 
 /// Gives a token to an account.
-pub(crate) async fn issue(place: &Place<'_>, request: &Request) -> Outcome<Value> {
-    let mut wish = request.json_as("TokenRequest")?;
+pub(crate) async fn issue(place: &ObjectRef<'_>, request: &Request) -> Outcome<Value> {
+    let mut attributes = request.json_as("TokenRequest")?;
     let account = place.get().await?;
     let server = place.server;
-    let seconds = wish["spec"]["expirationSeconds"].as_u64().unwrap_or(HOUR_S);
+    let seconds = attributes["spec"]["expirationSeconds"].as_u64().unwrap_or(HOUR_S);
     if !(SHORTEST_S..=LONGEST_S).contains(&seconds) {
         let why = match seconds < SHORTEST_S {
             true => "may not specify a duration less than 10 minutes",
@@ -60,7 +60,7 @@ pub(crate) async fn issue(place: &Place<'_>, request: &Request) -> Outcome<Value
         "namespace": namespace,
         "serviceaccount": { "name": name, "uid": text(&account, "uid") },
     });
-    let bound = &wish["spec"]["boundObjectRef"];
+    let bound = &attributes["spec"]["boundObjectRef"];
     if bound["kind"] == "Pod" {
         own["pod"] = json!({ "name": bound["name"], "uid": bound["uid"] });
     }
@@ -75,13 +75,13 @@ pub(crate) async fn issue(place: &Place<'_>, request: &Request) -> Outcome<Value
         "nbf": now_s,
         "sub": format!("system:serviceaccount:{namespace}:{name}"),
     });
-    wish["spec"]["expirationSeconds"] = seconds.into();
-    wish["spec"]["audiences"] = json!([signer.issuer]);
-    wish["status"] = json!({
+    attributes["spec"]["expirationSeconds"] = seconds.into();
+    attributes["spec"]["audiences"] = json!([signer.issuer]);
+    attributes["status"] = json!({
         "expirationTimestamp": posix::format_date((now_s + seconds) * 1_000_000, "%Y-%m-%dT%H:%M:%SZ"),
         "token": jwt::sign(&signer.key, &apimachinery::json::compact(&claims)),
     });
-    Ok(wish)
+    Ok(attributes)
 }
 
 /// The account that a token was given to, if it is still there.
@@ -100,8 +100,13 @@ pub(crate) async fn owner(server: &Rc<Server>, token: &str) -> Result<User, &'st
     let resource =
         server.registry.get("", "v1", "serviceaccounts").ok_or("invalid bearer token")?;
     server.follow(&resource);
-    let place =
-        Place { server, resource: &resource, namespace: Some(namespace), name, subresource: "" };
+    let place = ObjectRef {
+        server,
+        resource: &resource,
+        namespace: Some(namespace),
+        name,
+        subresource: "",
+    };
     let found: Result<Value, Status> = place.get().await;
     match found {
         Ok(found) if account["uid"] == text(&found, "uid") => {

@@ -115,7 +115,7 @@ impl Scope<'_> {
             }
         };
         let watch = Watch::new(self.prefix() + "/", after);
-        let stored = |kv: &KeyValue| Rc::new(Stored::of(etcd.vault(), kv, self.resource.form));
+        let stored = |kv: &KeyValue| Rc::new(Stored::of(etcd.encryption(), kv, self.resource.form));
         loop {
             let response = watch.next(etcd).await.map_err(|over| match over {
                 Over::Compacted => expired(WATCH_TOO_OLD),

@@ -14,9 +14,9 @@ use prost::Message;
 use proto::Metadata;
 use proto::http::{Header, METHOD, Request, Response};
 
+use crate::connection::{Connection, LOST};
 use crate::events::Queue;
 use crate::kubeconfig::Config;
-use crate::line::{LOST, Line};
 
 pub struct Api {
     pub kernel: Rc<dyn Kernel>,
@@ -32,7 +32,7 @@ pub struct Api {
 /// The connection shared by all clients of a program.
 struct Server {
     kernel: Rc<dyn Kernel>,
-    line: Rc<Line>,
+    line: Rc<Connection>,
     /// The connection's health check task.
     task: TaskId,
     token: String,
@@ -66,8 +66,8 @@ impl Api {
     pub fn new(kernel: Rc<dyn Kernel>, config: &Config, program: &str) -> Api {
         // In the lab, a server without a certificate serves plain HTTP.
         let peer = Peer::new(&config.address, config.tls.clone()).or_plain();
-        let line = Rc::new(Line::new(peer, kernel.now_us()));
-        let task = kernel.executor().spawn(line.clone().watch_over(kernel.clone()));
+        let line = Rc::new(Connection::new(peer, kernel.now_us()));
+        let task = kernel.executor().spawn(line.clone().run_health_check(kernel.clone()));
         let token = config.token.clone();
         let server = Rc::new(Server { kernel: kernel.clone(), line, task, token });
         let agent = format!("{program}/v1.37.2 (linux/amd64) kubernetes/unknown");

@@ -6,11 +6,11 @@
 #![allow(clippy::result_large_err)]
 
 mod api;
+mod connection;
 mod events;
 mod health;
 pub mod jws;
 mod kubeconfig;
-mod line;
 mod program;
 mod store;
 

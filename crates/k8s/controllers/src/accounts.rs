@@ -68,7 +68,7 @@ pub(crate) fn wanted(flags: &Flags) -> Vec<&'static str> {
 }
 
 /// Creates the missing accounts concurrently, using the controller manager's own identity.
-pub(crate) async fn tend(api: &Api, stores: &Stores) {
+pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
     let is_missing = |name: &&&str| stores.accounts.get(NAMESPACE, name).is_none();
     let missing: Vec<Value> =
         stores.memory.accounts.iter().filter(is_missing).map(account).collect();

@@ -48,7 +48,7 @@ fn has(request: &Value, condition: &str) -> bool {
     conditions.clone().any(|it| it["type"] == condition)
 }
 
-pub(crate) async fn tend(api: &Api, stores: &Stores, authority: Option<&Authority>) {
+pub(crate) async fn reconcile(api: &Api, stores: &Stores, authority: Option<&Authority>) {
     let api = api.by(NAME);
     for request in stores.requests.all() {
         let work = decide(&api, stores, &request, authority);

@@ -19,7 +19,7 @@ use crate::replicasets::{is_owned, owner};
 const NAME: &str = "cronjob-controller";
 const SCHEDULED: &str = "batch.kubernetes.io/cronjob-scheduled-timestamp";
 
-pub(crate) async fn tend(program: &Api, stores: &Stores) {
+pub(crate) async fn reconcile(program: &Api, stores: &Stores) {
     let api = program.by(NAME);
     for cron in stores.cronjobs.all() {
         if cron["metadata"]["deletionTimestamp"].is_null() {

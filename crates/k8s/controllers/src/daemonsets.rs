@@ -29,7 +29,7 @@ const TOLERATED: [(&str, &str); 6] = [
     ("node.kubernetes.io/unschedulable", "NoSchedule"),
 ];
 
-pub(crate) async fn tend(api: &Api, stores: &Stores) {
+pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
     let api = api.by(AGENT);
     for set in stores.daemonsets.all() {
         if set["metadata"]["deletionTimestamp"].is_null() {

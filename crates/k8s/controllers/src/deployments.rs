@@ -24,7 +24,7 @@ pub(crate) const HASH: &str = "pod-template-hash";
 /// The hash alphabet. It has no vowels, to avoid forming words.
 const LETTERS: &[u8] = b"bcdfghjklmnpqrstvwxz2456789";
 
-pub(crate) async fn tend(api: &Api, stores: &Stores) {
+pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
     let api = api.by(NAME);
     for deployment in stores.deployments.all() {
         if deployment["metadata"]["deletionTimestamp"].is_null() {
@@ -121,7 +121,7 @@ async fn roll(api: &Api, stores: &Stores, deployment: &Value) {
     }
     if spec["paused"] != true {
         let least = if is_recreated { 0 } else { wanted.saturating_sub(lacking) };
-        for (set, replicas) in give_way(&sets, &hash, least) {
+        for (set, replicas) in scale_down_old_sets(&sets, &hash, least) {
             scale(api, stores, deployment, set, replicas, None, most).await;
         }
     }
@@ -130,7 +130,11 @@ async fn roll(api: &Api, stores: &Stores, deployment: &Value) {
 
 /// The new sizes of the old sets, keeping `least` pods available (`reconcileOldReplicaSets`).
 /// Unready pods are removed first, within a budget that allows for the new set's unavailable pods.
-fn give_way<'s>(sets: &'s [Rc<Value>], hash: &str, least: u64) -> Vec<(&'s Rc<Value>, u64)> {
+fn scale_down_old_sets<'s>(
+    sets: &'s [Rc<Value>],
+    hash: &str,
+    least: u64,
+) -> Vec<(&'s Rc<Value>, u64)> {
     let replicas = |set: &Rc<Value>| count(&set["spec"]["replicas"]);
     let available = |set: &Rc<Value>| count(&set["status"]["availableReplicas"]);
     let lacks = |set: &Rc<Value>| replicas(set).saturating_sub(available(set));
@@ -271,7 +275,10 @@ mod tests {
                 set("b", old[1].0, old[1].1),
                 set("c", new.0, new.1),
             ];
-            give_way(&sets, "c", least).into_iter().map(|(_, replicas)| replicas).collect()
+            scale_down_old_sets(&sets, "c", least)
+                .into_iter()
+                .map(|(_, replicas)| replicas)
+                .collect()
         };
         // Just scaled from two to four: one unready pod may be removed.
         assert_eq!(kept([(4, 2), (0, 0)], (1, 0), 3), [3]);

@@ -95,7 +95,7 @@ impl Election {
     }
 
     /// Logs the loss of leadership and returns exit status 1.
-    pub(crate) async fn mourn(&self, process: &Process) -> ToolResult {
+    pub(crate) async fn log_leadership_lost(&self, process: &Process) -> ToolResult {
         let text = format!("\"{}\"", self.candidate.lost);
         say(process, 'E', self.candidate.lost_at, &text).await?;
         Ok(1)
@@ -256,8 +256,8 @@ impl Election {
     /// Whether the lease has gone unrenewed for its whole duration.
     fn is_free(&self) -> bool {
         let (lease, since_us) = &*self.seen.borrow();
-        let patience_s = lease["spec"]["leaseDurationSeconds"].as_u64().unwrap_or(LEASE_S);
-        self.api.kernel.now_us() >= since_us + patience_s * 1_000_000
+        let timeout_s = lease["spec"]["leaseDurationSeconds"].as_u64().unwrap_or(LEASE_S);
+        self.api.kernel.now_us() >= since_us + timeout_s * 1_000_000
     }
 
     /// Records a `LeaderElection` event on the lease.

@@ -24,13 +24,13 @@ const LOCK: &str = "control-plane.alpha.kubernetes.io/leader";
 #[derive(Default)]
 pub(crate) struct Served(RefCell<Option<BTreeSet<(String, String)>>>);
 
-pub(crate) async fn tend(api: &Api, stores: &Stores) {
+pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
     let own = api.by(NAME);
     for service in stores.services.all().into_iter().filter(|it| has_selector(it)) {
         stores.memory.attempts.at(&own, NAME, &service, publish(&own, stores, &service)).await;
     }
     remove(&own, stores).await;
-    endpointslices::tend(api, stores).await;
+    endpointslices::reconcile(api, stores).await;
 }
 
 /// The endpoints of a service without a selector are managed externally.

@@ -21,7 +21,7 @@ const MANAGED: &str = "endpointslice-controller.k8s.io";
 /// Ports and endpoints of a slice.
 type Contents = (Vec<Value>, Vec<Value>);
 
-pub(crate) async fn tend(api: &Api, stores: &Stores) {
+pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
     let api = api.by(NAME);
     for service in stores.services.all().into_iter().filter(|it| has_selector(it)) {
         stores.memory.attempts.at(&api, NAME, &service, publish(&api, stores, &service)).await;

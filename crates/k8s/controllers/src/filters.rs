@@ -6,7 +6,7 @@ use serde_json::json;
 
 use crate::nodes::NOT_READY;
 use crate::replicasets::is_ready;
-use crate::tainteviction::bears;
+use crate::tainteviction::tolerates_taint;
 
 /// Why a node does not take a new pod: the first reason, in the order of the plugins.
 pub(crate) fn refusal(node: &Value, pod: &Value) -> Option<&'static str> {
@@ -32,7 +32,7 @@ fn taints<'a>(node: &'a Value, effect: &'a str) -> impl Iterator<Item = &'a Valu
 }
 
 fn tolerates(pod: &Value, taint: &Value) -> bool {
-    pod["spec"]["tolerations"].as_array().into_iter().flatten().any(|it| bears(it, taint))
+    pod["spec"]["tolerations"].as_array().into_iter().flatten().any(|it| tolerates_taint(it, taint))
 }
 
 fn is_selected(node: &Value, pod: &Value) -> bool {

@@ -90,7 +90,7 @@ pub(crate) async fn run(process: Process) -> ToolResult {
     election.win(&process).await?;
     match election.hold(&process, control(&process, &flags, api)).await? {
         Some(status) => Ok(status),
-        None => election.mourn(&process).await,
+        None => election.log_leadership_lost(&process).await,
     }
 }
 
@@ -146,7 +146,7 @@ async fn control(process: &Process, flags: &Flags, api: Rc<Api>) -> ToolResult {
     let _followed = Followed::new(&api, &[&all[..], &[&stores.leases]].concat());
     ready(&bell, &all).await;
     ready(&quiet, &[&stores.leases]).await;
-    accounts::tend(&api, &stores).await;
+    accounts::reconcile(&api, &stores).await;
     let authority = namespaces::authority(process.files(), flags.get("root-ca-file"));
     let flag = |name: &str| flags.get(name).unwrap_or_default();
     let (certificate, key) = (flag("cluster-signing-cert-file"), flag("cluster-signing-key-file"));
@@ -164,10 +164,10 @@ async fn control(process: &Process, flags: &Flags, api: Rc<Api>) -> ToolResult {
     CONTROLLERS.iter().for_each(|controller| running.add(site.clone().run(*controller)));
     let is_on = |names: [&str; 2]| flag("controllers").split(',').any(|it| names.contains(&it));
     if is_on(signer::NAMES) {
-        running.add(site.clone().run(|it| Box::pin(signer::tend(&it.api, &it.stores))));
+        running.add(site.clone().run(|it| Box::pin(signer::reconcile(&it.api, &it.stores))));
     }
     if is_on(tokens::NAMES) {
-        running.add(site.run(|it| Box::pin(tokens::tend(&it.api, &it.stores))));
+        running.add(site.run(|it| Box::pin(tokens::reconcile(&it.api, &it.stores))));
     }
     std::future::pending().await
 }
@@ -188,24 +188,24 @@ struct Site {
 type Controller = fn(&Site) -> LocalFuture<'_, ()>;
 
 const CONTROLLERS: [Controller; 18] = [
-    |it| Box::pin(accounts::tend(&it.api, &it.stores)),
-    |it| Box::pin(namespaces::tend(&it.api, &it.stores)),
+    |it| Box::pin(accounts::reconcile(&it.api, &it.stores)),
+    |it| Box::pin(namespaces::reconcile(&it.api, &it.stores)),
     |it| Box::pin(namespaces::add_accounts(&it.api, &it.stores)),
     |it| Box::pin(namespaces::publish(&it.api, &it.stores, &it.authority)),
-    |it| Box::pin(deployments::tend(&it.api, &it.stores)),
-    |it| Box::pin(replicasets::tend(&it.api, &it.stores)),
-    |it| Box::pin(daemonsets::tend(&it.api, &it.stores)),
-    |it| Box::pin(statefulsets::tend(&it.api, &it.stores)),
-    |it| Box::pin(jobs::tend(&it.api, &it.stores)),
-    |it| Box::pin(cronjobs::tend(&it.api, &it.stores)),
-    |it| Box::pin(nodes::tend(&it.api, &it.stores, it.grace_s)),
-    |it| Box::pin(nodeipam::tend(&it.api, &it.stores)),
-    |it| Box::pin(tainteviction::tend(&it.api, &it.stores)),
-    |it| Box::pin(podgc::tend(&it.api, &it.stores)),
-    |it| Box::pin(certificates::tend(&it.api, &it.stores, it.signer.as_ref())),
-    |it| Box::pin(endpoints::tend(&it.api, &it.stores)),
-    |it| Box::pin(owners::tend(&it.api, &it.stores)),
-    |it| Box::pin(roles::tend(&it.api, &it.stores)),
+    |it| Box::pin(deployments::reconcile(&it.api, &it.stores)),
+    |it| Box::pin(replicasets::reconcile(&it.api, &it.stores)),
+    |it| Box::pin(daemonsets::reconcile(&it.api, &it.stores)),
+    |it| Box::pin(statefulsets::reconcile(&it.api, &it.stores)),
+    |it| Box::pin(jobs::reconcile(&it.api, &it.stores)),
+    |it| Box::pin(cronjobs::reconcile(&it.api, &it.stores)),
+    |it| Box::pin(nodes::reconcile(&it.api, &it.stores, it.grace_s)),
+    |it| Box::pin(nodeipam::reconcile(&it.api, &it.stores)),
+    |it| Box::pin(tainteviction::reconcile(&it.api, &it.stores)),
+    |it| Box::pin(podgc::reconcile(&it.api, &it.stores)),
+    |it| Box::pin(certificates::reconcile(&it.api, &it.stores, it.signer.as_ref())),
+    |it| Box::pin(endpoints::reconcile(&it.api, &it.stores)),
+    |it| Box::pin(owners::reconcile(&it.api, &it.stores)),
+    |it| Box::pin(roles::reconcile(&it.api, &it.stores)),
 ];
 
 impl Site {

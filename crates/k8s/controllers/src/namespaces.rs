@@ -18,7 +18,7 @@ const AUTHORITY: &str = "/etc/kubernetes/pki/ca.crt";
 const AUTHORITY_MAP: &str = "kube-root-ca.crt";
 
 /// Empties all terminating namespaces concurrently.
-pub(crate) async fn tend(api: &Api, stores: &Stores) {
+pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
     let mut left: Vec<LocalFuture<'_, ()>> = Vec::new();
     for namespace in stores.namespaces.all().into_iter().filter(|it| is_ending(it)) {
         left.push(Box::pin(async move {

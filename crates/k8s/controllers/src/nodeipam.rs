@@ -123,7 +123,7 @@ impl Networks {
     }
 }
 
-pub(crate) async fn tend(program: &Api, stores: &Stores) {
+pub(crate) async fn reconcile(program: &Api, stores: &Stores) {
     if stores.memory.networks.pods.is_empty() {
         return;
     }

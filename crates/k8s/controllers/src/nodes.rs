@@ -29,7 +29,7 @@ pub(crate) fn now_s(api: &Api) -> i64 {
 }
 
 /// Marks nodes unreachable whose Lease has not been renewed for `grace_s`.
-pub(crate) async fn tend(program: &Api, stores: &Stores, grace_s: i64) {
+pub(crate) async fn reconcile(program: &Api, stores: &Stores, grace_s: i64) {
     let (api, greeter) = (program.by(NAME), program.by(GREETER));
     for node in stores.nodes.all() {
         let attempts = &stores.memory.attempts;

@@ -46,7 +46,7 @@ fn owned(stores: &Stores) -> [&Rc<Store>; 8] {
     ]
 }
 
-pub(crate) async fn tend(api: &Api, stores: &Stores) {
+pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
     let api = api.by(NAME);
     let owners = owners(stores);
     for store in owners {

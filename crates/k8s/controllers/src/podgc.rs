@@ -45,7 +45,7 @@ impl Orphans {
     }
 }
 
-pub(crate) async fn tend(api: &Api, stores: &Stores) {
+pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
     let (api, orphans) = (api.by(NAME), &stores.memory.orphans);
     let now_us = api.kernel.now_us();
     if now_us < orphans.next_us.get() {

@@ -55,7 +55,7 @@ fn pods(stores: &Stores, set: &Value) -> Vec<Rc<Value>> {
     stores.pods.all().into_iter().filter(belongs).collect()
 }
 
-pub(crate) async fn tend(api: &Api, stores: &Stores) {
+pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
     let api = api.by(NAME);
     for set in stores.replicasets.all() {
         if set["metadata"]["deletionTimestamp"].is_null() {

@@ -10,7 +10,7 @@ use crate::manager::Stores;
 
 const NAME: &str = "clusterrole-aggregation-controller";
 
-pub(crate) async fn tend(api: &Api, stores: &Stores) {
+pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
     let (api, seen) = (api.by(NAME), &stores.memory.gathered);
     let changes = stores.roles.changes();
     if seen.get() == changes {

@@ -39,7 +39,7 @@ pub(crate) async fn run(process: Process) -> ToolResult {
     let api = Rc::new(Api::new(process.kernel.clone(), &address, "kube-scheduler"));
     let instance = format!("{NAME}-{}", process.host_name());
     if flags.get("leader-elect") == Some("false") {
-        if let Some(ended) = unless_told(&process, schedule(api, &instance)).await {
+        if let Some(ended) = unless_signalled(&process, schedule(api, &instance)).await {
             return ended;
         }
         close(&process, health).await?;
@@ -59,21 +59,21 @@ pub(crate) async fn run(process: Process) -> ToolResult {
         election.win(&process).await?;
         election.hold(&process, schedule(api, &instance)).await
     };
-    let led = unless_told(&process, lead).await.transpose()?;
+    let led = unless_signalled(&process, lead).await.transpose()?;
     if let Some(Some(status)) = led {
         return Ok(status);
     }
     election.release(&process).await?;
     close(&process, health).await?;
     if led.is_some() {
-        return election.mourn(&process).await;
+        return election.log_leadership_lost(&process).await;
     }
     say(&process, 'I', "server.go:333", "\"Requested to terminate, exiting\"").await?;
     Ok(0)
 }
 
 /// Runs `work`; `None` if the process is signalled first.
-async fn unless_told<T>(process: &Process, work: impl Future<Output = T>) -> Option<T> {
+async fn unless_signalled<T>(process: &Process, work: impl Future<Output = T>) -> Option<T> {
     let (signals, mut work) = (process.proc.catch(), std::pin::pin!(work));
     std::future::poll_fn(|cx| match work.as_mut().poll(cx) {
         Poll::Pending => signals.poll_next(cx).map(|_| None),

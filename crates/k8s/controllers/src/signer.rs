@@ -12,7 +12,7 @@ pub(crate) const NAMES: [&str; 2] = ["bootstrapsigner", "bootstrap-signer-contro
 /// The key prefix of a signature, followed by the token id.
 const SIGNATURE: &str = "jws-kubeconfig-";
 
-pub(crate) async fn tend(api: &Api, stores: &Stores) {
+pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
     let Some(info) = stores.maps.get("kube-public", "cluster-info") else { return };
     let Some(text) = info["data"]["kubeconfig"].as_str() else { return };
     let known = info["data"].as_object().into_iter().flatten();

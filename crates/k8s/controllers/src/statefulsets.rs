@@ -32,7 +32,7 @@ struct Look<'a> {
     wanted: u64,
 }
 
-pub(crate) async fn tend(program: &Api, stores: &Stores) {
+pub(crate) async fn reconcile(program: &Api, stores: &Stores) {
     let api = program.by(NAME);
     for set in stores.statefulsets.all() {
         if set["metadata"]["deletionTimestamp"].is_null() {

@@ -19,7 +19,7 @@ const REASON: &str = "TaintManagerEviction";
 #[derive(Default)]
 pub(crate) struct Timers(RefCell<BTreeMap<String, u64>>);
 
-pub(crate) async fn tend(program: &Api, stores: &Stores) {
+pub(crate) async fn reconcile(program: &Api, stores: &Stores) {
     let (api, memory) = (program.by(ACCOUNT), &stores.memory);
     let pods = stores.pods.all();
     let there: BTreeSet<&str> = pods.iter().map(|pod| meta(pod, "uid")).collect();
@@ -29,7 +29,7 @@ pub(crate) async fn tend(program: &Api, stores: &Stores) {
         let Some(node) = node else { continue };
         let uid = meta(pod, "uid");
         let full_name = format!("{}/{}", meta(pod, "namespace"), meta(pod, "name"));
-        let Some(patience_s) = patience_s(&node["spec"]["taints"], &pod["spec"]["tolerations"])
+        let Some(timeout_s) = timeout_s(&node["spec"]["taints"], &pod["spec"]["tolerations"])
         else {
             let had_timer = memory.timers.0.borrow_mut().remove(uid).is_some();
             if had_timer {
@@ -40,26 +40,29 @@ pub(crate) async fn tend(program: &Api, stores: &Stores) {
         };
         let now_us = api.kernel.now_us();
         let since_us = *memory.timers.0.borrow_mut().entry(uid.into()).or_insert(now_us);
-        if now_us >= since_us + patience_s * 1_000_000 {
+        if now_us >= since_us + timeout_s * 1_000_000 {
             memory.attempts.at(&api, NAME, pod, evict(&api, stores, pod, &full_name)).await;
         }
     }
 }
 
 /// How long a pod tolerates its node's taints. `None` means indefinitely.
-fn patience_s(taints: &Value, tolerations: &Value) -> Option<u64> {
+fn timeout_s(taints: &Value, tolerations: &Value) -> Option<u64> {
     let items = |list: &Value| list.as_array().cloned().unwrap_or_default();
     let (taints, tolerations) = (items(taints), items(tolerations));
     let taints = taints.iter().filter(|taint| taint["effect"] == "NoExecute");
-    let of_each = taints.filter_map(|taint| match tolerations.iter().find(|it| bears(it, taint)) {
-        None => Some(0),
-        Some(it) => it["tolerationSeconds"].as_i64().map(|most| u64::try_from(most).unwrap_or(0)),
-    });
+    let of_each =
+        taints.filter_map(|taint| match tolerations.iter().find(|it| tolerates_taint(it, taint)) {
+            None => Some(0),
+            Some(it) => {
+                it["tolerationSeconds"].as_i64().map(|most| u64::try_from(most).unwrap_or(0))
+            }
+        });
     of_each.min()
 }
 
 /// `ToleratesTaint`.
-pub(crate) fn bears(toleration: &Value, taint: &Value) -> bool {
+pub(crate) fn tolerates_taint(toleration: &Value, taint: &Value) -> bool {
     let text = |value: &Value| value.as_str().unwrap_or_default().to_string();
     let fits = |field: &str| {
         toleration[field].as_str().is_none_or(|own| own.is_empty() || taint[field] == own)
@@ -144,7 +147,7 @@ mod tests {
             (json!([lost, own]), json!([for_a_while, always]), Some(300)),
             (json!([own, lost]), json!([equal, always]), Some(0)),
         ] {
-            assert_eq!(patience_s(&taints, &tolerations), expected, "{taints} {tolerations}");
+            assert_eq!(timeout_s(&taints, &tolerations), expected, "{taints} {tolerations}");
         }
     }
 }

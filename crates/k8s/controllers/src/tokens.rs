@@ -35,7 +35,7 @@ pub(crate) fn has_expired(api: &Api, token: &Value) -> bool {
     !end.is_empty() && parse_time(&end).is_none_or(|end_s| end_s <= now_s)
 }
 
-pub(crate) async fn tend(api: &Api, stores: &Stores) {
+pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
     let api = api.by("token-cleaner");
     for token in all(stores).filter(|token| has_expired(&api, token)) {
         let options = json!({ "preconditions": { "uid": meta(&token, "uid") } });

@@ -88,17 +88,17 @@ impl Client {
     }
 
     /// Turns this into a dry-run client, which performs reads and only prints writes.
-    pub(crate) fn telling(self, context: &Context) -> Client {
+    pub(crate) fn into_dry_run(self, context: &Context) -> Client {
         let way = match self.way {
             Way::Asks(api) => Way::Tells(DryRun::new(context, Some(api))),
-            telling => telling,
+            into_dry_run => into_dry_run,
         };
         Client { way, ..self }
     }
 
-    /// Like `telling`, if `is_dry` is set.
-    pub(crate) fn telling_if(self, context: &Context, is_dry: bool) -> Client {
-        if is_dry { self.telling(context) } else { self }
+    /// Like `into_dry_run`, if `is_dry` is set.
+    pub(crate) fn dry_run_if(self, context: &Context, is_dry: bool) -> Client {
+        if is_dry { self.into_dry_run(context) } else { self }
     }
 
     /// Formats connection errors as Go's HTTP client does.

@@ -122,7 +122,7 @@ impl Reset {
         let is_dry = context.flags.bool("dry-run");
         let mut config = None;
         if let Ok(client) = Client::of_file(&context, kubeconfig_of(&context)) {
-            let client = client.telling_if(&context, is_dry);
+            let client = client.dry_run_if(&context, is_dry);
             let text = "[reset] Reading configuration from the \"kubeadm-config\" ConfigMap in \
                         namespace \"kube-system\"...\n[reset] Use 'kubeadm init phase \
                         upload-config kubeadm --config your-config-file' to re-upload it.";

@@ -8,7 +8,7 @@ use posix::Process;
 use crate::client::Client;
 use crate::failure::{Failure, Outcome};
 use crate::klog;
-use crate::kubeconfig::server::{Chosen, Server};
+use crate::kubeconfig::server::{SelectedConfig, Server};
 use crate::kubeconfig::{Config, Paths};
 
 pub(crate) struct Context {
@@ -83,12 +83,12 @@ impl Context {
 
     /// The namespace, and whether a flag set it explicitly.
     pub(crate) fn namespace(&self) -> Outcome<(String, bool)> {
-        Chosen::new(self.config()?, &self.flags, &self.process).namespace()
+        SelectedConfig::new(self.config()?, &self.flags, &self.process).namespace()
     }
 
     /// The server of the selected context.
     pub(crate) fn server(&self) -> Outcome<Server> {
-        Chosen::new(self.config()?, &self.flags, &self.process).server()
+        SelectedConfig::new(self.config()?, &self.flags, &self.process).server()
     }
 
     /// The API client, created on first use without sending a request.

@@ -3,7 +3,7 @@
 //!
 //! [`cobra`] looks up the command in the tree of [`commands`], and [`context`] gives it its flags,
 //! [`kubeconfig`] and [`client`]. [`requested`] resolves the target objects, in files
-//! ([`manifests`], [`kustomize`]) or on the server. [`deeds`] has the commands with kind-specific
+//! ([`manifests`], [`kustomize`]) or on the server. [`actions`] has the commands with kind-specific
 //! logic. [`generate`] builds objects from flags, [`output`] prints objects and [`describe`]
 //! describes them. [`failure`] defines errors and exit statuses. Left out: plugins, completion,
 //! kuberc, and help beyond the names of commands and flags.
@@ -11,11 +11,11 @@
 // An error contains a `serde_json` value, whose size depends on features that other crates enable.
 #![allow(clippy::result_large_err)]
 
+mod actions;
 mod client;
 mod cobra;
 mod commands;
 mod context;
-mod deeds;
 mod describe;
 mod failure;
 mod files;

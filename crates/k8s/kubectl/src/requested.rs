@@ -74,7 +74,7 @@ pub(crate) enum Requested {
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Rules {
     /// A kind alone means all of its objects.
-    pub(crate) kind_is_enough: bool,
+    pub(crate) allows_bare_kind: bool,
     /// Only one resource type is allowed.
     pub(crate) one_kind: bool,
     /// Manifests are validated as for a write.
@@ -117,7 +117,7 @@ pub(crate) async fn requested(
     let Some((kinds, names)) = kinds_and_names(words) else { return Err(MISSING.into()) };
     let kinds = expanded(context, client, &kinds).await?;
     let selects = takes_all || !selector.is_empty() || !fields.is_empty();
-    if selects || names.is_empty() && rules.kind_is_enough {
+    if selects || names.is_empty() && rules.allows_bare_kind {
         if !names.is_empty() {
             return Err("name cannot be provided when a selector is specified".into());
         }

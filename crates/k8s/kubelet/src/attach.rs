@@ -14,7 +14,7 @@ const LOOK_US: u64 = 100_000;
 
 /// Forwards new log output until the container exits. Returns false if the client disconnects
 /// first.
-pub(crate) async fn heed(
+pub(crate) async fn follow_log(
     node: &Node,
     caller: &dyn Caller,
     container: &Container,
@@ -48,7 +48,7 @@ pub(crate) async fn run(node: &Node, caller: &dyn Caller, container: &Container)
             caller.send([&[STDOUT], line.text, b"\n"].concat().into());
         }
     };
-    if heed(node, caller, container, say).await {
+    if follow_log(node, caller, container, say).await {
         let status = json!({ "metadata": {}, "status": "Success" }).to_string();
         caller.send([&[ERROR], status.as_bytes()].concat().into());
         caller.end(Ok(Bytes::new()));

@@ -38,7 +38,7 @@ pub(crate) struct Node {
     pub(crate) runtime: Rc<Runtime>,
     pub(crate) bell: Rc<Bell>,
     /// The pods that have a worker, in order of arrival.
-    pub(crate) tended: RefCell<Vec<Rc<Pod>>>,
+    pub(crate) workers: RefCell<Vec<Rc<Pod>>>,
     outbox: RefCell<VecDeque<About>>,
     /// Rings when the outbox gets an entry.
     mail: Bell,
@@ -67,7 +67,7 @@ impl Node {
         let runtime = crate::containers::runtime(&*process.kernel);
         let own = format!("spec.nodeName={}", config.name);
         let pods = Store::selected("v1", "Pod", &own, bell);
-        let (outbox, mail, works, tended) = Default::default();
+        let (outbox, mail, works, workers) = Default::default();
         let bell = bell.clone();
         let pod_ips = Cell::new(2);
         Rc::new(Node {
@@ -77,7 +77,7 @@ impl Node {
             pods,
             runtime,
             bell,
-            tended,
+            workers,
             outbox,
             mail,
             works,
@@ -93,7 +93,7 @@ impl Node {
     /// The managed pod with this name.
     pub(crate) fn pod(&self, namespace: &str, name: &str) -> Option<Rc<Pod>> {
         let full_name = format!("{name}_{namespace}");
-        self.tended.borrow().iter().find(|pod| pod.full_name() == full_name).cloned()
+        self.workers.borrow().iter().find(|pod| pod.full_name() == full_name).cloned()
     }
 
     /// Spawns a task that is cancelled when the kubelet stops.
@@ -186,8 +186,8 @@ impl Node {
     pub(crate) async fn wait_for_namesakes(&self, pod: &Rc<Pod>) {
         loop {
             let before = self.bell.rings();
-            let tended = self.tended.borrow().clone();
-            let older = tended.iter().take_while(|other| !Rc::ptr_eq(other, pod));
+            let workers = self.workers.borrow().clone();
+            let older = workers.iter().take_while(|other| !Rc::ptr_eq(other, pod));
             if pod.is_over.get()
                 || !older.into_iter().any(|other| other.full_name() == pod.full_name())
             {
@@ -199,21 +199,21 @@ impl Node {
 
     /// A pod has ended.
     pub(crate) fn forget(&self, pod: &Rc<Pod>) {
-        self.tended.borrow_mut().retain(|other| !Rc::ptr_eq(other, pod));
+        self.workers.borrow_mut().retain(|other| !Rc::ptr_eq(other, pod));
         self.tell(About::End(pod.clone()));
     }
 
     /// Starts and stops pod workers to match the desired pods.
-    pub(crate) fn sync(self: &Rc<Self>, lying_there: &[Value]) {
+    pub(crate) fn sync(self: &Rc<Self>, static_pods: &[Value]) {
         let from_server = self.pods.all().into_iter().filter(|pod| !is_mirror(pod));
-        let statics = lying_there.iter().map(|pod| (Rc::new(pod.clone()), true));
+        let statics = static_pods.iter().map(|pod| (Rc::new(pod.clone()), true));
         let wished: Vec<(Rc<Value>, bool)> =
             statics.chain(from_server.map(|pod| (pod, false))).collect();
         for (object, is_static) in &wished {
             let uid = meta(object, "uid");
-            let tended = self.tended.borrow().iter().find(|pod| pod.uid() == uid).cloned();
+            let workers = self.workers.borrow().iter().find(|pod| pod.uid() == uid).cloned();
             let is_leaving = !object["metadata"]["deletionTimestamp"].is_null();
-            match tended {
+            match workers {
                 Some(pod) => {
                     if is_leaving {
                         self.give_up(&pod);
@@ -227,12 +227,12 @@ impl Node {
                 None => {
                     let pod = Rc::new(Pod::new(self, object.clone(), *is_static));
                     pod.is_over.set(is_leaving);
-                    self.tended.borrow_mut().push(pod.clone());
-                    self.work(pod.tend(self.clone()));
+                    self.workers.borrow_mut().push(pod.clone());
+                    self.work(pod.reconcile(self.clone()));
                 }
             }
         }
-        for pod in self.tended.borrow().iter() {
+        for pod in self.workers.borrow().iter() {
             let uid = pod.uid();
             let is_known = pod.is_static || self.pods.is_ready();
             if is_known && !wished.iter().any(|(object, _)| meta(object, "uid") == uid) {
@@ -240,7 +240,7 @@ impl Node {
             }
         }
         if self.pods.is_ready() {
-            self.end_strangers();
+            self.remove_orphaned_pods();
         }
     }
 
@@ -257,20 +257,20 @@ impl Node {
     }
 
     /// Stops and removes the containers of pods that are no longer desired.
-    fn end_strangers(self: &Rc<Self>) {
-        let tended: Vec<String> = self.tended.borrow().iter().map(|pod| pod.uid()).collect();
+    fn remove_orphaned_pods(self: &Rc<Self>) {
+        let workers: Vec<String> = self.workers.borrow().iter().map(|pod| pod.uid()).collect();
         let is_own = |sandbox: &Sandbox| sandbox.node == self.config.name;
         for container in self.runtime.containers.borrow().iter() {
             if container.is_running()
                 && is_own(&container.wish.pod)
-                && !tended.contains(&container.wish.pod.uid)
+                && !workers.contains(&container.wish.pod.uid)
             {
                 self.kernel().signal(container.pid, posix::SIGTERM);
             }
         }
         let pods = self.runtime.pods.borrow().clone();
         let own = pods.iter().filter(|sandbox| is_own(sandbox));
-        for sandbox in own.filter(|sandbox| !tended.contains(&sandbox.uid)) {
+        for sandbox in own.filter(|sandbox| !workers.contains(&sandbox.uid)) {
             let left = self.runtime.of_pod(&sandbox.uid);
             if left.iter().all(|container| !container.is_running()) {
                 left.iter().for_each(|container| self.runtime.remove(&**self.kernel(), container));

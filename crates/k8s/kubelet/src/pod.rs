@@ -156,7 +156,7 @@ impl Pod {
     }
 
     /// Reconciles the pod until it is terminated, then tears it down.
-    pub(crate) async fn tend(self: Rc<Self>, node: Rc<Node>) {
+    pub(crate) async fn reconcile(self: Rc<Self>, node: Rc<Node>) {
         node.wait_for_namesakes(&self).await;
         // Resume probing containers that a previous kubelet started.
         for container in self.runtime.of_pod(&self.uid()).into_iter().filter(|it| it.is_running()) {

@@ -194,7 +194,7 @@ async fn ask_once(
             _ => Err(String::new()),
         };
     }
-    if container.wish.image.is_only_there() {
+    if container.wish.image.is_stub() {
         return Ok(());
     }
     let get = &probe["httpGet"];

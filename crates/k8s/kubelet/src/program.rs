@@ -76,7 +76,7 @@ pub(crate) async fn run(process: Process) -> ToolResult {
         }
     });
     process.proc.tell_ready();
-    tend(&running.0, &mut manifests).await;
+    sync_loop(&running.0, &mut manifests).await;
     Ok(0)
 }
 
@@ -88,7 +88,7 @@ async fn alone(process: &Process, config: &Config, manifests: &mut Manifests) ->
     server::start(&running.0).await.map_err(|()| Exit(1))?;
     process.proc.tell_ready();
     let mut certificate = pin!(bootstrap::run(process, config));
-    let mut pods = pin!(tend(&running.0, manifests));
+    let mut pods = pin!(sync_loop(&running.0, manifests));
     std::future::poll_fn(|cx| match certificate.as_mut().poll(cx) {
         Poll::Pending => pods.as_mut().poll(cx),
         ready => ready,
@@ -98,7 +98,7 @@ async fn alone(process: &Process, config: &Config, manifests: &mut Manifests) ->
 }
 
 /// The sync loop. Never returns.
-async fn tend(node: &Rc<Node>, manifests: &mut Manifests) {
+async fn sync_loop(node: &Rc<Node>, manifests: &mut Manifests) {
     let (process, folder) = (&node.process, &node.config.manifests);
     let mut look_us = 0;
     loop {

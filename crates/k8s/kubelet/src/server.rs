@@ -143,10 +143,10 @@ fn found(
     node: &Node,
     (namespace, pod, name): (&str, &str, &str),
 ) -> Result<Rc<Container>, Response> {
-    let Some(tended) = node.pod(namespace, pod) else {
+    let Some(workers) = node.pod(namespace, pod) else {
         return Err(refused(404, "NotFound", format!("pod does not exist: {pod}")));
     };
-    let container = tended.containers(name).pop();
+    let container = workers.containers(name).pop();
     container.filter(|container| container.is_running()).ok_or_else(|| {
         refused(
             500,
@@ -163,10 +163,10 @@ fn logged(
     query: &Query<'_>,
 ) -> Result<(Rc<Container>, Vec<u8>), Response> {
     let bad = |message: String| Err(refused(400, "BadRequest", message));
-    let Some(tended) = node.pod(namespace, pod) else {
+    let Some(workers) = node.pod(namespace, pod) else {
         return Err(refused(404, "NotFound", format!("pod \"{pod}\" not found")));
     };
-    let object = tended.object();
+    let object = workers.object();
     let spec = &object["spec"];
     if !list(spec, "containers")
         .chain(list(spec, "initContainers"))
@@ -174,12 +174,12 @@ fn logged(
     {
         return bad(format!("container {name} is not valid for pod {pod}"));
     }
-    let mut all = tended.containers(name);
+    let mut all = workers.containers(name);
     let newest = all.pop();
     let container = if query.is_set("previous") {
         let old = all.pop();
         let old =
-            old.or_else(|| newest.filter(|it| !it.is_running() && tended.waiting(name).is_some()));
+            old.or_else(|| newest.filter(|it| !it.is_running() && workers.waiting(name).is_some()));
         match old {
             Some(old) => old,
             None => {
@@ -192,7 +192,7 @@ fn logged(
         match newest {
             Some(newest) => newest,
             None => {
-                let (reason, _) = tended
+                let (reason, _) = workers
                     .waiting(name)
                     .unwrap_or_else(|| ("ContainerCreating".into(), String::new()));
                 return bad(match reason.as_str() {
@@ -252,7 +252,7 @@ async fn follow(
             caller.send(more.into());
         }
     };
-    if attach::heed(node, caller, &container, say).await {
+    if attach::follow_log(node, caller, &container, say).await {
         caller.end(Ok(Bytes::new()));
     }
 }

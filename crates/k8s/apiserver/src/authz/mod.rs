@@ -74,7 +74,7 @@ impl Mode {
 
 /// The attributes of a request that authorization checks.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Wish {
+pub(crate) struct Attributes {
     pub(crate) verb: String,
     pub(crate) what: What,
 }
@@ -86,12 +86,12 @@ pub(crate) enum What {
     Path(String),
 }
 
-impl Wish {
+impl Attributes {
     /// As `RequestInfo` reads it.
-    fn of(request: &Request) -> Wish {
+    fn of(request: &Request) -> Attributes {
         let Some(target) = request.target() else {
             let verb = request.method.to_lowercase();
-            return Wish { verb, what: What::Path(request.path.clone()) };
+            return Attributes { verb, what: What::Path(request.path.clone()) };
         };
         let verb = match (request.method.as_str(), &target.name) {
             ("GET" | "HEAD", _) if request.is_set("watch") => "watch",
@@ -108,7 +108,7 @@ impl Wish {
             (None, "namespaces") if target.group.is_empty() => target.name.clone(),
             (namespace, _) => namespace.clone(),
         };
-        Wish { verb: verb.into(), what: What::Objects(Target { namespace, ..target }) }
+        Attributes { verb: verb.into(), what: What::Objects(Target { namespace, ..target }) }
     }
 
     fn namespace(&self) -> Option<&str> {
@@ -141,7 +141,7 @@ impl Wish {
                     Some(namespace) => format!("in the namespace \"{namespace}\""),
                     None => "at the cluster scope".into(),
                 };
-                let (resource, group) = (Wish::resource(target), &target.group);
+                let (resource, group) = (Attributes::resource(target), &target.group);
                 let why = format!(
                     "User \"{name}\" cannot {verb} resource \"{resource}\" in API group \"{group}\" {place}{why}"
                 );
@@ -169,7 +169,7 @@ impl Wish {
 pub(crate) async fn decide(
     server: &Rc<Server>,
     user: &User,
-    wish: &Wish,
+    attributes: &Attributes,
 ) -> Result<String, String> {
     if user.is_in(MASTERS) {
         return Ok(String::new());
@@ -180,8 +180,8 @@ pub(crate) async fn decide(
         let decided = match mode {
             Mode::AlwaysAllow => return Ok(String::new()),
             Mode::AlwaysDeny => return Err("Everything is forbidden.".into()),
-            Mode::Node => node::decide(server, user, wish).await,
-            Mode::Rbac => rules::decide(server, user, wish).await,
+            Mode::Node => node::decide(server, user, attributes).await,
+            Mode::Rbac => rules::decide(server, user, attributes).await,
         };
         match decided {
             Ok(reason) => return Ok(reason),
@@ -202,14 +202,14 @@ pub(crate) async fn admit(
         return Ok(user);
     }
     let user = impersonated(server, user, request).await?;
-    let wish = Wish::of(request);
-    let Err(why) = decide(server, &user, &wish).await else { return Ok(user) };
+    let attributes = Attributes::of(request);
+    let Err(why) = decide(server, &user, &attributes).await else { return Ok(user) };
     let Some(account) = rules::account_of(&user, request.part()) else {
-        return Err(wish.refused(&user, &why));
+        return Err(attributes.refused(&user, &why));
     };
-    match decide(server, &account, &wish).await {
+    match decide(server, &account, &attributes).await {
         Ok(_) => Ok(account),
-        Err(why) => Err(wish.refused(&account, &why)),
+        Err(why) => Err(attributes.refused(&account, &why)),
     }
 }
 
@@ -221,8 +221,8 @@ pub(crate) async fn admit_unsafe_delete(
     named: &Named,
 ) -> Result<(), Status> {
     let verb = "unsafe-delete-ignore-read-errors";
-    let wish = Wish { verb: verb.into(), what: What::Objects(target.clone()) };
-    decide(server, user, &wish).await.map(drop).map_err(|why| {
+    let attributes = Attributes { verb: verb.into(), what: What::Objects(target.clone()) };
+    decide(server, user, &attributes).await.map(drop).map_err(|why| {
         let why = format!("not permitted to do \"{verb}\", reason: {why}");
         named.forbidden(target.name.as_deref().unwrap_or_default(), &why)
     })
@@ -250,8 +250,8 @@ async fn impersonated(server: &Rc<Server>, user: User, request: &Request) -> Res
             name: Some(name.into()),
             subresource: None,
         };
-        let wish = Wish { verb: "impersonate".into(), what: What::Objects(target) };
-        decide(server, &user, &wish).await.map_err(|why| wish.refused(&user, &why))?;
+        let attributes = Attributes { verb: "impersonate".into(), what: What::Objects(target) };
+        decide(server, &user, &attributes).await.map_err(|why| attributes.refused(&user, &why))?;
     }
     let of_account = account.into_iter().flat_map(|(namespace, _)| {
         ["system:serviceaccounts".into(), format!("system:serviceaccounts:{namespace}")]

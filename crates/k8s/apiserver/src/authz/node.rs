@@ -9,7 +9,7 @@ use std::sync::LazyLock;
 
 use apimachinery::Value;
 
-use super::{User, What, Wish, rules};
+use super::{Attributes, User, What, rules};
 use crate::bootstrap;
 use crate::request::Target;
 use crate::serve::Server;
@@ -17,19 +17,22 @@ use crate::serve::Server;
 pub(super) async fn decide(
     server: &Rc<Server>,
     user: &User,
-    wish: &Wish,
+    attributes: &Attributes,
 ) -> Result<String, String> {
     let node = user.name.strip_prefix("system:node:").filter(|_| user.is_in("system:nodes"));
     let Some(node) = node else { return Err(String::new()) };
-    if let What::Objects(target) = &wish.what {
+    if let What::Objects(target) = &attributes.what {
         match target.plural.as_str() {
-            "secrets" | "configmaps" => return read(server, node, &wish.verb, target).await,
-            "leases" => return lease(node, &wish.verb, target),
+            "secrets" | "configmaps" => return read(server, node, &attributes.verb, target).await,
+            "leases" => return lease(node, &attributes.verb, target),
             _ => {}
         }
     }
     let mut rules = ROLE["rules"].as_array().into_iter().flatten();
-    rules.find(|rule| rules::allows(rule, wish)).map(|_| String::new()).ok_or_else(String::new)
+    rules
+        .find(|rule| rules::allows(rule, attributes))
+        .map(|_| String::new())
+        .ok_or_else(String::new)
 }
 
 /// The role of every node.

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use apimachinery::Value;
 
-use super::{ALL, User, What, Wish};
+use super::{ALL, Attributes, User, What};
 use crate::registry::Resource;
 use crate::serve::Server;
 use crate::storage::Stored;
@@ -28,16 +28,16 @@ fn has(list: &Value, words: &[&str]) -> bool {
 }
 
 /// `RuleAllows`.
-pub(super) fn allows(rule: &Value, wish: &Wish) -> bool {
-    if !has(&rule["verbs"], &[&wish.verb]) {
+pub(super) fn allows(rule: &Value, attributes: &Attributes) -> bool {
+    if !has(&rule["verbs"], &[&attributes.verb]) {
         return false;
     }
-    match &wish.what {
+    match &attributes.what {
         What::Path(path) => items(&rule["nonResourceURLs"]).map(text).any(|own| {
             own == path || own.strip_suffix('*').is_some_and(|begins| path.starts_with(begins))
         }),
         What::Objects(target) => {
-            let resource = Wish::resource(target);
+            let resource = Attributes::resource(target);
             let of_all = target.subresource.as_ref().map(|sub| format!("*/{sub}"));
             let names = &rule["resourceNames"];
             let name = target.name.as_deref().unwrap_or_default();
@@ -99,16 +99,16 @@ fn meant(subject: &Value, namespace: &str, user: &User) -> Option<String> {
 pub(super) async fn decide(
     server: &Rc<Server>,
     user: &User,
-    wish: &Wish,
+    attributes: &Attributes,
 ) -> Result<String, String> {
     let cluster_roles = Objects::of(server, "clusterroles").await;
     let everywhere = Objects::of(server, "clusterrolebindings").await;
     let (mut roles, mut own) = (Objects::default(), Objects::default());
-    if wish.namespace().is_some() {
+    if attributes.namespace().is_some() {
         roles = Objects::of(server, "roles").await;
         own = Objects::of(server, "rolebindings").await;
     }
-    let inside = wish.namespace().unwrap_or_default();
+    let inside = attributes.namespace().unwrap_or_default();
     let (everywhere, own) = (everywhere.all(), own.all());
     let own = own.iter().filter_map(readable).filter(|it| it["metadata"]["namespace"] == inside);
     let everywhere = everywhere.iter().filter_map(readable);
@@ -126,7 +126,7 @@ pub(super) async fn decide(
             errors.push(format!("{}s.{GROUP} {name} not found", kind.to_lowercase()));
             continue;
         };
-        if !items(&role["rules"]).any(|rule| allows(rule, wish)) {
+        if !items(&role["rules"]).any(|rule| allows(rule, attributes)) {
             continue;
         }
         let own = text(&binding["metadata"]["name"]);

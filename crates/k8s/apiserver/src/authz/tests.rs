@@ -6,14 +6,14 @@ use super::*;
 use crate::bootstrap;
 use crate::tests::bench::Bench;
 
-fn objects(verb: &str, path: &str) -> Wish {
+fn objects(verb: &str, path: &str) -> Attributes {
     let message = proto::http::Request { target: path.into(), ..Default::default() };
     let target = Request::new(message).target().expect("a path of objects");
-    Wish { verb: verb.into(), what: What::Objects(target) }
+    Attributes { verb: verb.into(), what: What::Objects(target) }
 }
 
-fn path(path: &str) -> Wish {
-    Wish { verb: "get".into(), what: What::Path(path.into()) }
+fn path(path: &str) -> Attributes {
+    Attributes { verb: "get".into(), what: What::Path(path.into()) }
 }
 
 fn known(name: &str, groups: &[&str]) -> User {
@@ -32,9 +32,9 @@ fn server(more: &[Value]) -> Bench {
     bench
 }
 
-fn decided(bench: &Bench, user: &User, wish: Wish) -> Result<String, String> {
+fn decided(bench: &Bench, user: &User, attributes: Attributes) -> Result<String, String> {
     let (server, user) = (bench.server.clone(), user.clone());
-    bench.run(async move { decide(&server, &user, &wish).await }).0
+    bench.run(async move { decide(&server, &user, &attributes).await }).0
 }
 
 #[test]
@@ -55,7 +55,7 @@ fn rbac_allows_and_denies_by_role() {
                      \"system:kube-scheduler\" to User \"system:kube-scheduler\"";
     let own = "RBAC: allowed by RoleBinding \"own/default\" of ClusterRole \"system:aggregate-to-edit\" to User \"alice\"";
     let (no, alice) = (Err(String::new()), known("alice", &[]));
-    for (user, wish, answer) in [
+    for (user, attributes, answer) in [
         (known("system:kube-scheduler", &[]), objects("list", "/api/v1/pods"), Ok(scheduler)),
         (known("x", &["system:masters"]), objects("delete", "/api/v1/nodes/a"), Ok("")),
         (alice.clone(), objects("get", "/api/v1/namespaces/default/secrets/a"), Ok(own)),
@@ -65,7 +65,11 @@ fn rbac_allows_and_denies_by_role() {
         (alice.clone(), objects("list", "/api/v1/nodes"), no.clone()),
         (User::anonymous(), path("/apis"), no),
     ] {
-        assert_eq!(decided(&bench, &user, wish.clone()), answer.map(String::from), "{wish:?}");
+        assert_eq!(
+            decided(&bench, &user, attributes.clone()),
+            answer.map(String::from),
+            "{attributes:?}"
+        );
     }
     assert!(decided(&bench, &User::anonymous(), path("/version")).is_ok());
     assert!(decided(&bench, &alice, path("/apis/apps/v1")).is_ok());

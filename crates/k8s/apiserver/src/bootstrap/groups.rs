@@ -7,7 +7,7 @@ use apimachinery::Value;
 use serde_json::json;
 
 use super::{Job, OWN, create};
-use crate::objects::{DeleteOptions, Place};
+use crate::objects::{DeleteOptions, ObjectRef};
 use crate::serve::Server;
 
 /// Each APIService with its group priority and version priority in discovery.
@@ -83,8 +83,13 @@ pub(crate) async fn withdraw(server: &Rc<Server>, definition: &Value) {
     let others = others.map(|other| format!("{}.{}", other.version, other.named.group));
     let others: Vec<String> = others.collect();
     for name in names(definition).into_iter().filter(|name| !others.contains(name)) {
-        let place =
-            Place { server, resource: &resource, namespace: None, name: &name, subresource: "" };
+        let place = ObjectRef {
+            server,
+            resource: &resource,
+            namespace: None,
+            name: &name,
+            subresource: "",
+        };
         let _ = place.delete(&DeleteOptions::default()).await;
     }
 }

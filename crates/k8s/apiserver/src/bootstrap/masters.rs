@@ -15,7 +15,7 @@ use serde_json::json;
 use super::{OWN, address, create, identity, itself, request};
 use crate::answer::{Outcome, internal};
 use crate::etcd::{Failure, prefix_end};
-use crate::objects::Place;
+use crate::objects::ObjectRef;
 use crate::serve::Server;
 use crate::storage::{self, Form, Stored};
 
@@ -29,13 +29,13 @@ pub(crate) async fn run(server: &std::rc::Rc<Server>, port: u16) {
         // A failure is retried in the next round.
         let _ = reconcile(server, port).await;
         server.kernel.sleep_us(INTERVAL_US).await;
-        let _ = mend(server, port).await;
+        let _ = reconcile_identity(server, port).await;
     }
 }
 
 /// Recreates the `kubernetes` service and the identity Lease if they were deleted, and renews the
 /// Lease (`controller/kubernetesservice`, `controlplane/controller/leaderelection`).
-async fn mend(server: &std::rc::Rc<Server>, port: u16) -> Outcome<()> {
+async fn reconcile_identity(server: &std::rc::Rc<Server>, port: u16) -> Outcome<()> {
     for (manager, object) in itself(server, port) {
         let (group, plural) = match object["kind"].as_str() {
             Some("Lease") => ("coordination.k8s.io", "leases"),
@@ -44,7 +44,7 @@ async fn mend(server: &std::rc::Rc<Server>, port: u16) -> Outcome<()> {
         };
         let meta = |field: &str| object["metadata"][field].as_str().unwrap_or_default();
         let Some(resource) = server.registry.get(group, "v1", plural) else { continue };
-        let place = Place {
+        let place = ObjectRef {
             server,
             resource: &resource,
             namespace: Some(meta("namespace")),
@@ -77,7 +77,7 @@ async fn reconcile(server: &std::rc::Rc<Server>, port: u16) -> Outcome<()> {
             _ => continue,
         };
         let Some(resource) = server.registry.get(group, "v1", plural) else { continue };
-        let place = Place {
+        let place = ObjectRef {
             server,
             resource: &resource,
             namespace: Some("default"),
@@ -155,7 +155,7 @@ async fn addresses(server: &Server) -> Result<BTreeSet<String>, Failure> {
     let all = RangeRequest { key: Bytes::from(prefix), range_end, ..RangeRequest::default() };
     let answer = server.etcd.range(&all).await?;
     let address = |kv| {
-        let object = Stored::of(server.etcd.vault(), kv, Form::BuiltIn).object.ok()?;
+        let object = Stored::of(server.etcd.encryption(), kv, Form::BuiltIn).object.ok()?;
         object["subsets"][0]["addresses"][0]["ip"].as_str().map(String::from)
     };
     Ok(answer.kvs.iter().filter_map(address).collect())

@@ -27,7 +27,7 @@ pub(crate) use masters::run as stay;
 
 use crate::built_in;
 use crate::meta;
-use crate::objects::Place;
+use crate::objects::ObjectRef;
 use crate::request::Request;
 use crate::serve::Server;
 
@@ -115,7 +115,7 @@ async fn create(server: &Rc<Server>, manager: &str, object: Value) {
     let Some(of) = of_kind(&text(&object["apiVersion"]), &kind) else { return };
     let Some(resource) = server.registry.get(&of.group, &of.version, &of.plural) else { return };
     let (name, namespace) = (text(&meta["name"]), meta["namespace"].as_str().map(String::from));
-    let place = |subresource| Place {
+    let place = |subresource| ObjectRef {
         server,
         resource: &resource,
         namespace: namespace.as_deref(),

@@ -321,7 +321,7 @@ fn pod(spec: &mut Value) {
         let limits = container.get("resources").and_then(|own| own.get("limits")).cloned();
         if let Some(limits) = limits {
             put(&mut container["resources"], "requests", &json!({}));
-            lend(&mut container["resources"]["requests"], &limits);
+            fill_missing(&mut container["resources"]["requests"], &limits);
         }
         let ports = container.get_mut("ports").and_then(Value::as_array_mut);
         for port in ports.into_iter().flatten().filter(|_| is_on_host) {
@@ -332,7 +332,7 @@ fn pod(spec: &mut Value) {
 }
 
 /// Copies the fields of `from` that are missing in `fields`.
-fn lend(fields: &mut Value, from: &Value) {
+fn fill_missing(fields: &mut Value, from: &Value) {
     for (name, value) in from.as_object().into_iter().flatten() {
         if let Some(fields) = fields.as_object_mut() {
             fields.entry(name.clone()).or_insert_with(|| value.clone());
@@ -370,9 +370,9 @@ fn limits(limits: &mut Value) {
     for limit in own.filter(|limit| limit.get("type") == Some(&"Container".into())) {
         let mut default = limit.get("default").cloned().unwrap_or_else(|| Map::new().into());
         let mut request = limit.get("defaultRequest").cloned().unwrap_or_else(|| Map::new().into());
-        lend(&mut default, limit.get("max").unwrap_or(&Value::Null));
-        lend(&mut request, &default);
-        lend(&mut request, limit.get("min").unwrap_or(&Value::Null));
+        fill_missing(&mut default, limit.get("max").unwrap_or(&Value::Null));
+        fill_missing(&mut request, &default);
+        fill_missing(&mut request, limit.get("min").unwrap_or(&Value::Null));
         for (name, map) in [("default", default), ("defaultRequest", request)] {
             if map.as_object().is_some_and(|map| !map.is_empty()) {
                 limit[name] = map;

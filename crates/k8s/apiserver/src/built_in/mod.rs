@@ -20,7 +20,7 @@ pub(crate) use services::{RANGE, write_taken_ports};
 use crate::answer::{Cause, Outcome};
 use crate::etcd::prefix_end;
 use crate::meta;
-use crate::objects::Place;
+use crate::objects::ObjectRef;
 use crate::serve::Server;
 use crate::storage::Stored;
 
@@ -70,7 +70,7 @@ pub(crate) fn fill(object: &mut Value) {
 }
 
 /// Runs admission and sets the initial values of a new object. May reject it.
-pub(crate) async fn admit(place: &Place<'_>, object: &mut Value) -> Outcome<()> {
+pub(crate) async fn admit(place: &ObjectRef<'_>, object: &mut Value) -> Outcome<()> {
     let kind = object["kind"].as_str().unwrap_or_default().to_string();
     if !has_generation(&kind) {
         meta::of(object).remove("generation");
@@ -116,7 +116,11 @@ pub(crate) async fn admit(place: &Place<'_>, object: &mut Value) -> Outcome<()> 
 }
 
 /// Prepares an update: carries over retained fields and advances counters.
-pub(crate) fn revise(place: &Place<'_>, before: &Value, object: &mut Value) -> Result<(), Cause> {
+pub(crate) fn revise(
+    place: &ObjectRef<'_>,
+    before: &Value,
+    object: &mut Value,
+) -> Result<(), Cause> {
     match object["kind"].as_str().unwrap_or_default() {
         "Service" => services::revise(place, before, object),
         "DaemonSet" => {
@@ -141,14 +145,14 @@ pub(crate) fn revise(place: &Place<'_>, before: &Value, object: &mut Value) -> R
 }
 
 /// Updates allocations after an object has changed.
-pub(crate) async fn changed(place: &Place<'_>, before: &Value, object: &Value) {
+pub(crate) async fn changed(place: &ObjectRef<'_>, before: &Value, object: &Value) {
     if object["kind"] == "Service" {
         services::changed(place, before, object).await;
     }
 }
 
 /// Releases the allocations of a deleted object.
-pub(crate) async fn end(place: &Place<'_>, object: &Value) {
+pub(crate) async fn end(place: &ObjectRef<'_>, object: &Value) {
     if object["kind"] == "Service" {
         services::end(place, object).await;
     }
@@ -197,7 +201,7 @@ async fn known(
     name: &str,
 ) -> Outcome<Option<Value>> {
     let Some(resource) = server.registry.get(group, "v1", plural) else { return Ok(None) };
-    let place = Place { server, resource: &resource, namespace, name, subresource: "" };
+    let place = ObjectRef { server, resource: &resource, namespace, name, subresource: "" };
     let cached = resource.cache.get(&place.key());
     if let Some(object) = cached.and_then(|stored| stored.object.clone().ok()) {
         return Ok(Some(object));
@@ -219,7 +223,7 @@ async fn all(server: &Server, group: &str, plural: &str) -> Outcome<Vec<Value>> 
     };
     let answer = server.etcd.range(&range).await.map_err(|error| error.told())?;
     let objects =
-        answer.kvs.iter().map(|kv| Stored::of(server.etcd.vault(), kv, resource.form).object);
+        answer.kvs.iter().map(|kv| Stored::of(server.etcd.encryption(), kv, resource.form).object);
     Ok(objects.filter_map(Result::ok).collect())
 }
 

@@ -11,14 +11,14 @@ use serde_json::json;
 use super::defaults::containers;
 use crate::answer::Outcome;
 use crate::meta;
-use crate::objects::Place;
+use crate::objects::ObjectRef;
 
 const TOKEN_DIR: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
 const TOKEN_VOLUME: &str = "kube-api-access-";
 /// Seconds that a pod stays on a node that is gone.
 const TOLERATED_S: i64 = 300;
 
-pub(super) async fn admit(place: &Place<'_>, pod: &mut Value) -> Outcome<()> {
+pub(super) async fn admit(place: &ObjectRef<'_>, pod: &mut Value) -> Outcome<()> {
     if pod["metadata"]["annotations"]["kubernetes.io/config.mirror"].is_null() {
         account(place, pod).await?;
     }
@@ -40,12 +40,12 @@ pub(super) async fn admit(place: &Place<'_>, pod: &mut Value) -> Outcome<()> {
     Ok(())
 }
 
-fn forbidden(place: &Place<'_>, why: &str) -> Status {
+fn forbidden(place: &ObjectRef<'_>, why: &str) -> Status {
     place.resource.named.forbidden(place.name, why)
 }
 
 /// Sets the pod's service account and mounts its token volume.
-async fn account(place: &Place<'_>, pod: &mut Value) -> Outcome<()> {
+async fn account(place: &ObjectRef<'_>, pod: &mut Value) -> Outcome<()> {
     let given = pod["spec"].get("serviceAccountName").and_then(Value::as_str).unwrap_or_default();
     let name = if given.is_empty() { "default" } else { given }.to_string();
     let namespace = place.namespace.unwrap_or_default();
@@ -77,7 +77,7 @@ async fn account(place: &Place<'_>, pod: &mut Value) -> Outcome<()> {
     Ok(())
 }
 
-fn mount_token(place: &Place<'_>, spec: &mut Value) {
+fn mount_token(place: &ObjectRef<'_>, spec: &mut Value) {
     let volumes = spec.get("volumes").and_then(Value::as_array).into_iter().flatten();
     let mut names = volumes.filter_map(|volume| volume["name"].as_str());
     let there = names.find(|name| name.starts_with(TOKEN_VOLUME)).map(String::from);
@@ -117,7 +117,7 @@ pub(super) fn push(object: &mut Value, field: &str, item: Value) {
     }
 }
 
-async fn priority(place: &Place<'_>, pod: &mut Value) -> Outcome<()> {
+async fn priority(place: &ObjectRef<'_>, pod: &mut Value) -> Outcome<()> {
     let (group, plural) = ("scheduling.k8s.io", "priorityclasses");
     let name = pod["spec"].get("priorityClassName").and_then(Value::as_str).unwrap_or_default();
     let class = match name {

@@ -14,7 +14,7 @@ use serde_json::json;
 
 use crate::answer::{Cause, Outcome, internal};
 
-use crate::objects::{DeleteOptions, Place};
+use crate::objects::{DeleteOptions, ObjectRef};
 use crate::request::Request;
 use crate::serve::Server;
 use crate::storage::{self, Form};
@@ -30,7 +30,7 @@ const FIXED_PORTS: u64 = 86;
 const ROUNDS_MAX: u32 = 8;
 
 /// Allocates a cluster IP for a new service, unless it is headless or an `ExternalName`.
-pub(super) async fn begin(place: &Place<'_>, service: &mut Value) -> Outcome<()> {
+pub(super) async fn begin(place: &ObjectRef<'_>, service: &mut Value) -> Outcome<()> {
     service["status"] = json!({ "loadBalancer": {} });
     let spec = &mut service["spec"];
     if spec["type"] == "ExternalName" {
@@ -59,7 +59,7 @@ pub(super) async fn begin(place: &Place<'_>, service: &mut Value) -> Outcome<()>
 }
 
 /// Allocates the given address, or a random one if it is empty.
-async fn take(place: &Place<'_>, given: &str) -> Outcome<String> {
+async fn take(place: &ObjectRef<'_>, given: &str) -> Outcome<String> {
     let server = place.server;
     let refuse = |why: String| {
         let value = json!([given]).to_string();
@@ -101,7 +101,7 @@ fn is_in_range(address: &str) -> bool {
     address.is_ok_and(|address| (BASE + 1..BASE + ADDRESSES - 1).contains(&address))
 }
 
-fn parent(place: &Place<'_>) -> Value {
+fn parent(place: &ObjectRef<'_>) -> Value {
     json!({ "resource": "services", "namespace": place.namespace, "name": place.name })
 }
 
@@ -123,13 +123,17 @@ pub(crate) async fn write_address(
         "spec": { "parentRef": parent },
     });
     let place =
-        Place { server, resource: &resource, namespace: None, name: address, subresource: "" };
+        ObjectRef { server, resource: &resource, namespace: None, name: address, subresource: "" };
     // An IPAddress is not a service, so the recursion ends here.
     Ok(Box::pin(place.create(&Request::own(), object)).await?.0)
 }
 
 /// Allocates node ports for the service types that need them.
-pub(super) fn ports(place: &Place<'_>, before: &Value, service: &mut Value) -> Result<(), Cause> {
+pub(super) fn ports(
+    place: &ObjectRef<'_>,
+    before: &Value,
+    service: &mut Value,
+) -> Result<(), Cause> {
     let spec = &mut service["spec"];
     let is_outside = match spec["type"].as_str() {
         Some("NodePort") => true,
@@ -182,7 +186,11 @@ fn of(service: &Value) -> impl Iterator<Item = i64> {
 }
 
 /// Keeps the allocated values that an update omits.
-pub(super) fn revise(place: &Place<'_>, before: &Value, service: &mut Value) -> Result<(), Cause> {
+pub(super) fn revise(
+    place: &ObjectRef<'_>,
+    before: &Value,
+    service: &mut Value,
+) -> Result<(), Cause> {
     let (old, new) = (&before["spec"], &mut service["spec"]);
     if new["type"] == "ExternalName" || old["type"] == "ExternalName" {
         return ports(place, before, service);
@@ -207,11 +215,11 @@ pub(super) fn revise(place: &Place<'_>, before: &Value, service: &mut Value) -> 
 }
 
 /// Releases the IP and ports of a service that was deleted or could not be created.
-pub(super) async fn end(place: &Place<'_>, service: &Value) {
+pub(super) async fn end(place: &ObjectRef<'_>, service: &Value) {
     let address = service["spec"]["clusterIP"].as_str().unwrap_or_default();
     let addresses = place.server.registry.get("networking.k8s.io", "v1", "ipaddresses");
     if let Some(resource) = addresses.filter(|_| is_in_range(address)) {
-        let place = Place {
+        let place = ObjectRef {
             server: place.server,
             resource: &resource,
             namespace: None,
@@ -224,7 +232,7 @@ pub(super) async fn end(place: &Place<'_>, service: &Value) {
 }
 
 /// Updates the node port bitmap if the service's ports changed.
-pub(super) async fn changed(place: &Place<'_>, before: &Value, service: &Value) {
+pub(super) async fn changed(place: &ObjectRef<'_>, before: &Value, service: &Value) {
     if of(before).eq(of(service)) {
         return;
     }

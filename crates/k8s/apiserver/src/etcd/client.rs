@@ -152,7 +152,7 @@ impl Client {
     }
 
     /// Fails over to the next endpoint, unless another task already has.
-    fn pass_on(&self, turn: usize) {
+    fn fail_over(&self, turn: usize) {
         if self.turn.get() == turn {
             self.endpoint().peer.forget();
             self.turn.set(turn + 1);
@@ -190,13 +190,13 @@ impl Client {
                 }
                 Ok(CallResult::Reply(Err(status))) => return Err(Failure::Status(status)),
                 Ok(CallResult::ConnectionLost | CallResult::Refused) => {
-                    self.pass_on(turn);
+                    self.fail_over(turn);
                     let text = "error reading from server: EOF";
                     return Err(Failure::Status(proto::Status::new(Code::Unavailable, text)));
                 }
                 Err(why) => {
                     self.refused(endpoint, &why).await;
-                    self.pass_on(turn);
+                    self.fail_over(turn);
                     refused += 1;
                     if refused % self.endpoints.len() == 0 {
                         kernel.sleep_us(PAUSE_US).await;
@@ -216,7 +216,7 @@ impl Client {
 
     /// Fails over after a stream has ended. Resolves once an endpoint is connected.
     pub(super) async fn watch_again(&self, turn: usize) {
-        self.pass_on(turn);
+        self.fail_over(turn);
         loop {
             self.kernel.sleep_us(PAUSE_US).await;
             let (turn, endpoint) = (self.turn.get(), self.endpoint());
@@ -227,9 +227,9 @@ impl Client {
                 Some(Ok(())) => {}
                 Some(Err(why)) => {
                     self.refused(endpoint, &why).await;
-                    self.pass_on(turn);
+                    self.fail_over(turn);
                 }
-                None => self.pass_on(turn),
+                None => self.fail_over(turn),
             }
         }
     }

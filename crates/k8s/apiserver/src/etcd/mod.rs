@@ -25,8 +25,8 @@ pub(crate) use compact::run as compact;
 pub(crate) use watch::{Over, Watch};
 
 use crate::audit::Audit;
+use crate::encryption::Encryption;
 use crate::log::Log;
-use crate::vault::Vault;
 
 pub(crate) struct Etcd {
     pub(crate) kernel: Rc<dyn Kernel>,
@@ -42,7 +42,7 @@ pub(crate) struct Settings {
     pub(crate) prefix: String,
     pub(crate) log: Log,
     /// Encryption at rest.
-    pub(crate) vault: Vault,
+    pub(crate) encryption: Encryption,
     /// Store all kinds as JSON instead of protobuf.
     pub(crate) keeps_json: bool,
     /// Lists come from the watch cache.
@@ -63,7 +63,7 @@ impl Default for Settings {
         Settings {
             prefix: "/registry".into(),
             log: Log::default(),
-            vault: Vault::default(),
+            encryption: Encryption::default(),
             keeps_json: false,
             has_cache: true,
             others: Vec::new(),
@@ -114,8 +114,8 @@ impl Etcd {
         Etcd { kernel, main, settings, audit, events: Cell::default() }
     }
 
-    pub(crate) fn vault(&self) -> &Vault {
-        &self.settings.vault
+    pub(crate) fn encryption(&self) -> &Encryption {
+        &self.settings.encryption
     }
 
     /// The client for the cluster that holds a key.

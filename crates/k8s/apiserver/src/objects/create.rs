@@ -15,7 +15,7 @@ use super::*;
 /// `missingNamespaceWait`.
 const MISSING_NAMESPACE_US: u64 = 50_000;
 
-impl Place<'_> {
+impl ObjectRef<'_> {
     pub(crate) async fn create(
         &self,
         request: &Request,
@@ -40,7 +40,7 @@ impl Place<'_> {
     pub(super) async fn check_namespace(&self) -> Outcome<()> {
         let all = self.server.registry.get("", "v1", "namespaces");
         let (Some(resource), Some(name)) = (all, self.namespace) else { return Ok(()) };
-        let place = Place {
+        let place = ObjectRef {
             server: self.server,
             resource: &resource,
             namespace: None,

@@ -13,11 +13,11 @@ use super::*;
 /// Namespaces that a cluster cannot do without.
 const IMMORTAL: [&str; 3] = ["default", "kube-public", "kube-system"];
 
-impl Place<'_> {
+impl ObjectRef<'_> {
     /// The eviction that `kubectl drain` requests. PodDisruptionBudgets are not checked.
     pub(crate) async fn evict(&self, request: &Request) -> Outcome<Value> {
         let options = DeleteOptions::of_eviction(request, self.name)?;
-        Place { subresource: "", ..*self }.delete(&options).await?;
+        ObjectRef { subresource: "", ..*self }.delete(&options).await?;
         Ok(Status::new(201, "", "").to_json())
     }
 

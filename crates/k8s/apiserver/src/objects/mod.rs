@@ -30,7 +30,7 @@ const OF_PATCHES: &str = "the body of the request was in an unknown format - acc
     application/json-patch+json, application/merge-patch+json, application/apply-patch+yaml";
 
 /// One object that a request is about.
-pub(crate) struct Place<'s> {
+pub(crate) struct ObjectRef<'s> {
     pub(crate) server: &'s Server,
     pub(crate) resource: &'s Resource,
     pub(crate) namespace: Option<&'s str>,
@@ -45,7 +45,7 @@ pub(crate) enum Next {
     Delete,
 }
 
-impl Place<'_> {
+impl ObjectRef<'_> {
     pub(crate) fn key(&self) -> String {
         self.server.prefix.clone() + &self.short_key()
     }
@@ -158,7 +158,7 @@ impl Place<'_> {
                 (Written::Changed(there), _) => {
                     is_sure = true;
                     known = there.map(|kv| {
-                        Rc::new(Stored::of(server.etcd.vault(), &kv, self.resource.form))
+                        Rc::new(Stored::of(server.etcd.encryption(), &kv, self.resource.form))
                     });
                     if known.is_none() {
                         return Err(self.resource.named.not_found(self.name));
@@ -173,7 +173,7 @@ impl Place<'_> {
 /// The content type of a server-side apply.
 const APPLY: &str = "application/apply-patch+yaml";
 
-pub(crate) fn nothing_there() -> Status {
+pub(crate) fn resource_not_found() -> Status {
     Status::new(404, "NotFound", "the server could not find the requested resource")
 }
 

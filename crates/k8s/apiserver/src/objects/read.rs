@@ -12,7 +12,7 @@ use crate::{built_in, definitions, meta};
 
 use super::*;
 
-impl Place<'_> {
+impl ObjectRef<'_> {
     /// Decodes a body as an object of this resource: checks its kind, fills in defaults, and drops
     /// or rejects unknown fields.
     pub(super) fn read(

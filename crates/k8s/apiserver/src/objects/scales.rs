@@ -11,10 +11,10 @@ use crate::table::{at, put_at};
 
 use super::*;
 
-impl Place<'_> {
+impl ObjectRef<'_> {
     /// `Scale` of a custom resource.
     pub(super) fn scale(&self, object: &Value) -> Outcome<Value> {
-        let paths = self.resource.scale.as_ref().ok_or_else(nothing_there)?;
+        let paths = self.resource.scale.as_ref().ok_or_else(resource_not_found)?;
         let meta = &object["metadata"];
         let own = ["name", "namespace", "uid", "resourceVersion", "creationTimestamp"];
         let meta = own.into_iter().filter(|name| !meta[*name].is_null());
@@ -40,7 +40,7 @@ impl Place<'_> {
         request: &Request,
         edit: impl Fn(&mut Value) -> Outcome<()>,
     ) -> Outcome<Value> {
-        let paths = self.resource.scale.as_ref().ok_or_else(nothing_there)?;
+        let paths = self.resource.scale.as_ref().ok_or_else(resource_not_found)?;
         let object = self.change(request.is_dry(), |before| {
             let mut scale = self.scale(before)?;
             edit(&mut scale)?;

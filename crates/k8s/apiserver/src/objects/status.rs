@@ -10,7 +10,7 @@ use crate::request::Request;
 
 use super::*;
 
-impl Place<'_> {
+impl ObjectRef<'_> {
     /// `pods/binding`: assigns a pod to a node.
     pub(crate) async fn bind(&self, request: &Request, binding: &Value) -> Outcome<Value> {
         let node = &binding["target"]["name"];

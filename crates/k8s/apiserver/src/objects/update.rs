@@ -11,7 +11,7 @@ use crate::{built_in, endings, meta};
 
 use super::*;
 
-impl Place<'_> {
+impl ObjectRef<'_> {
     /// Validates an update from `before` to `new`, and decides whether to store or delete the
     /// object.
     pub(super) fn merged(
@@ -57,7 +57,7 @@ impl Place<'_> {
                 None => fields.remove(kept),
             };
         }
-        self.keep_halves(before, &mut new);
+        self.split_spec_and_status(before, &mut new);
         // An apply has already updated the managed fields.
         if request.header("Content-Type") != APPLY {
             fields::update(before, &mut new, &self.manager(request));
@@ -76,7 +76,7 @@ impl Place<'_> {
 
     /// An object update keeps the old status, and a status update keeps the rest. A spec change
     /// increments the generation.
-    pub(super) fn keep_halves(&self, before: &Value, new: &mut Value) {
+    pub(super) fn split_spec_and_status(&self, before: &Value, new: &mut Value) {
         if self.subresource == "status" {
             let mut kept = before.clone();
             kept["status"] = new["status"].take();

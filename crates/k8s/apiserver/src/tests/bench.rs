@@ -24,7 +24,7 @@ use proto::{Profile, http};
 use crate::answer::Outcome;
 use crate::etcd::{Client, Etcd, Settings};
 use crate::log::Log;
-use crate::objects::{DeleteOptions, Place};
+use crate::objects::{DeleteOptions, ObjectRef};
 use crate::registry::Resource;
 use crate::request::Request;
 use crate::serve::Server;
@@ -80,7 +80,7 @@ impl Bench {
         let client = Client::new(machine.kernel(), &urls, &Rc::default(), Log::default());
         let etcd = Etcd::new(machine.kernel(), client, Settings::default());
         let server = {
-            let signer = crate::tokens::Signer::of_chance(&*machine.kernel(), "");
+            let signer = crate::tokens::Signer::with_random_key(&*machine.kernel(), "");
             Server::new(machine.kernel(), etcd, "/registry".into(), signer)
         };
         let resources = builtin().iter().filter(|it| it.group != "events.k8s.io");
@@ -235,7 +235,7 @@ impl Bench {
             let resource = server.registry.get(&of.group, &of.version, &of.plural).unwrap();
             let (name, namespace) =
                 (text(&object["metadata"]["name"]), text(&object["metadata"]["namespace"]));
-            let place = Place {
+            let place = ObjectRef {
                 server: &server,
                 resource: &resource,
                 namespace: of.namespaced.then_some(namespace.as_str()),

@@ -18,7 +18,7 @@ const REFILL_US: u64 = 300_000_000;
 
 /// An event that is to be written.
 #[derive(Debug, PartialEq)]
-pub(super) struct Told {
+pub(super) struct CorrelatedEvent {
     pub(super) event: Value,
     /// The patch for the existing event, if it was written before.
     pub(super) patch: Option<Value>,
@@ -74,7 +74,7 @@ fn key(event: &Value, more: &[&str]) -> String {
 
 impl Correlator {
     /// The write to make for an event; `None` if it is rate-limited.
-    pub(super) fn judge(&mut self, mut event: Value, now_us: u64) -> Option<Told> {
+    pub(super) fn correlate(&mut self, mut event: Value, now_us: u64) -> Option<CorrelatedEvent> {
         let whole = key(&event, &["/involvedObject/fieldPath", "/reason", "/message"]);
         let group = key(&event, &["/reason", "/reportingComponent", "/reportingInstance"]);
         let message = event["message"].as_str().unwrap_or_default().to_string();
@@ -114,7 +114,7 @@ impl Correlator {
         *saved_us = (*saved_us + now_us - *at_us).min(full);
         *at_us = now_us;
         *saved_us = saved_us.checked_sub(REFILL_US)?;
-        Some(Told { event, patch })
+        Some(CorrelatedEvent { event, patch })
     }
 }
 
@@ -136,42 +136,44 @@ mod tests {
     #[test]
     fn identical_events_are_counted_until_rate_limited() {
         let mut correlator = Correlator::default();
-        let first = correlator.judge(event(0, "no"), 0).expect("it is heard");
-        assert_eq!(first, Told { event: event(0, "no"), patch: None });
+        let first = correlator.correlate(event(0, "no"), 0).expect("it is heard");
+        assert_eq!(first, CorrelatedEvent { event: event(0, "no"), patch: None });
         for number in 1..25 {
-            let told = correlator.judge(event(number, "no"), 0).expect("it is heard");
+            let told = correlator.correlate(event(number, "no"), 0).expect("it is heard");
             let patch = json!({ "count": number + 1, "lastTimestamp": number, "message": "no" });
             assert_eq!(told.patch, Some(patch));
             assert_eq!(told.event["metadata"]["name"], "web.0");
             assert_eq!(told.event["firstTimestamp"], 0);
         }
-        assert_eq!(correlator.judge(event(25, "no"), REFILL_US - 1), None);
-        let later = correlator.judge(event(26, "no"), REFILL_US).expect("it is heard");
+        assert_eq!(correlator.correlate(event(25, "no"), REFILL_US - 1), None);
+        let later = correlator.correlate(event(26, "no"), REFILL_US).expect("it is heard");
         assert_eq!(later.event["count"], 27);
-        assert_eq!(correlator.judge(event(27, "no"), REFILL_US), None);
+        assert_eq!(correlator.correlate(event(27, "no"), REFILL_US), None);
         // Normal events have a separate budget.
         let mut good = event(28, "yes");
         good["type"] = "Normal".into();
-        assert!(correlator.judge(good, REFILL_US).is_some());
+        assert!(correlator.correlate(good, REFILL_US).is_some());
     }
 
     #[test]
     fn events_that_differ_by_their_message_become_one() {
         let mut correlator = Correlator::default();
-        let mut judge = |number: usize, now_us: u64| {
-            correlator.judge(event(number, &format!("no {number}")), now_us).expect("it is heard")
+        let mut correlate = |number: usize, now_us: u64| {
+            correlator
+                .correlate(event(number, &format!("no {number}")), now_us)
+                .expect("it is heard")
         };
         for number in 1..10 {
-            assert_eq!(judge(number, 0).patch, None);
+            assert_eq!(correlate(number, 0).patch, None);
         }
-        let tenth = judge(10, 0);
+        let tenth = correlate(10, 0);
         assert_eq!(tenth.patch, None);
         assert_eq!(tenth.event["message"], "(combined from similar events): no 10");
-        let next = judge(11, 0);
+        let next = correlate(11, 0);
         assert_eq!(next.event["metadata"]["name"], "web.10");
         assert_eq!(next.event["count"], 2);
         // After a pause they are single again.
-        assert_eq!(judge(12, SIMILAR_US + 1).event["message"], "no 12");
+        assert_eq!(correlate(12, SIMILAR_US + 1).event["message"], "no 12");
     }
 
     #[test]

@@ -10,7 +10,7 @@ use std::rc::{Rc, Weak};
 
 use apimachinery::Value;
 
-use super::correlator::{Correlator, Told};
+use super::correlator::{CorrelatedEvent, Correlator};
 use crate::api::Api;
 use crate::program::Running;
 use crate::store::meta;
@@ -61,10 +61,10 @@ impl Queue {
         next
     }
 
-    fn judge(&self, api: &Api, event: Value) -> Option<Told> {
+    fn correlate(&self, api: &Api, event: Value) -> Option<CorrelatedEvent> {
         match event["apiVersion"] == "v1" {
-            true => self.correlator.borrow_mut().judge(event, api.kernel.now_us()),
-            false => Some(Told { event, patch: None }),
+            true => self.correlator.borrow_mut().correlate(event, api.kernel.now_us()),
+            false => Some(CorrelatedEvent { event, patch: None }),
         }
     }
 }
@@ -72,14 +72,14 @@ impl Queue {
 /// Holds only a weak reference across awaits, so that dropping the queue cancels this task.
 async fn send_all(queue: Weak<Queue>) {
     while let Some((api, event)) = queue.upgrade().and_then(|queue| queue.next()) {
-        let told = queue.upgrade().and_then(|queue| queue.judge(&api, event));
+        let told = queue.upgrade().and_then(|queue| queue.correlate(&api, event));
         if let Some(told) = told {
             send(&api, &told).await;
         }
     }
 }
 
-async fn send(api: &Api, Told { event, patch }: &Told) {
+async fn send(api: &Api, CorrelatedEvent { event, patch }: &CorrelatedEvent) {
     let group = match event["apiVersion"].as_str() {
         None | Some("v1") => "/api/v1".to_string(),
         Some(version) => format!("/apis/{version}"),

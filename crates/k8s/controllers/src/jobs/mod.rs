@@ -33,7 +33,7 @@ const LEFT_OUT: [&str; 4] =
 const PAUSE_S: i64 = 10;
 const PAUSE_MAX_S: i64 = 600;
 
-pub(crate) async fn tend(program: &Api, stores: &Stores) {
+pub(crate) async fn reconcile(program: &Api, stores: &Stores) {
     let (api, sweeper) = (program.by(NAME), program.by(SWEEPER));
     for job in stores.jobs.all() {
         let attempts = &stores.memory.attempts;
@@ -78,7 +78,7 @@ async fn look(api: &Api, stores: &Stores, job: &Rc<Value>) -> Result<(), String>
             pod_control::end(api, &stores.pods, job, NAME, pod).await;
         }
     } else if job["metadata"]["deletionTimestamp"].is_null() {
-        employ(api, stores, job, &Tally::of(job, &status, &pods), &pods, now_s).await;
+        manage_pods(api, stores, job, &Tally::of(job, &status, &pods), &pods, now_s).await;
     }
     pods = pods_of(stores, job);
     status = next(job, &pods, now_s);
@@ -95,7 +95,7 @@ async fn look(api: &Api, stores: &Stores, job: &Rc<Value>) -> Result<(), String>
 }
 
 /// Creates or deletes pods to reach the wanted parallelism.
-async fn employ(
+async fn manage_pods(
     api: &Api,
     stores: &Stores,
     job: &Value,
@@ -110,7 +110,7 @@ async fn employ(
         untrack(api, stores, pod).await;
         pod_control::end(api, &stores.pods, job, NAME, pod).await;
     }
-    if active.len() >= wanted || now_s < rested_s(pods) {
+    if active.len() >= wanted || now_s < backoff_until_s(pods) {
         return;
     }
     let mut indexes = tally.open(job, pods).into_iter();
@@ -123,7 +123,7 @@ async fn employ(
 }
 
 /// When the next pod may start. Each failure since the last success doubles the backoff.
-fn rested_s(pods: &[Rc<Value>]) -> i64 {
+fn backoff_until_s(pods: &[Rc<Value>]) -> i64 {
     let ended = |phase: &str| -> Vec<i64> {
         let own = pods.iter().filter(|pod| pod["status"]["phase"] == phase);
         own.filter_map(|pod| ended_s(pod)).collect()

@@ -143,7 +143,7 @@ async fn discover(context: &Context, join: &Value, is_dry: bool) -> Outcome<Valu
     let token = &join["discovery"]["bootstrapToken"];
     let url = format!("https://{}", text(&token["apiServerEndpoint"]));
     let (_, limit_us) = patience(join);
-    let client = Client::of_url(context, &url)?.telling_if(context, is_dry);
+    let client = Client::of_url(context, &url)?.dry_run_if(context, is_dry);
     let own = text(&token["token"]);
     let (id, secret) = own.split_once('.').unwrap_or_default();
     let signature = |info: &Value| text(&info["data"][format!("jws-kubeconfig-{id}")]);

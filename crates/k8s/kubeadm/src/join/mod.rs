@@ -117,7 +117,7 @@ impl Join {
     /// A client with the bootstrap credentials.
     async fn client(&self) -> Outcome<Client> {
         let client = Client::of_document(&self.context, &self.kubeconfig().await?)?;
-        Ok(client.telling_if(&self.context, self.is_dry()))
+        Ok(client.dry_run_if(&self.context, self.is_dry()))
     }
 
     /// A client with the admin's credentials.

@@ -26,14 +26,14 @@ const AUTHORITIES: [&str; 5] = [
 ];
 
 /// A probe's failure threshold and timing.
-struct Patience {
+struct ProbeTiming {
     failures: u64,
     delay_s: u64,
     period_s: u64,
 }
 
-const ALIVE: Patience = Patience { failures: 8, delay_s: 10, period_s: 10 };
-const READY: Patience = Patience { failures: 3, delay_s: 0, period_s: 1 };
+const ALIVE: ProbeTiming = ProbeTiming { failures: 8, delay_s: 10, period_s: 10 };
+const READY: ProbeTiming = ProbeTiming { failures: 3, delay_s: 0, period_s: 1 };
 
 /// A component's health endpoint.
 struct Health {
@@ -43,7 +43,7 @@ struct Health {
 }
 
 impl Health {
-    fn probe(&self, path: &str, patience: &Patience) -> Value {
+    fn probe(&self, path: &str, patience: &ProbeTiming) -> Value {
         let mut probe = json!({
             "failureThreshold": patience.failures,
             "httpGet": { "path": path, "port": "probe-port", "scheme": self.scheme },
@@ -170,7 +170,7 @@ pub(crate) fn pod(context: &Context, config: &Config, name: &str) -> Value {
     // etcd's startup probe checks readiness; the others check liveness.
     let started = if name == ETCD { "/readyz" } else { alive };
     let start_s = config.timeout_us("controlPlaneComponentHealthCheck") / 1_000_000;
-    let starting = Patience { failures: start_s.div_ceil(10), delay_s: 10, period_s: 10 };
+    let starting = ProbeTiming { failures: start_s.div_ceil(10), delay_s: 10, period_s: 10 };
     let (cpu, memory) = match name {
         API_SERVER => ("250m", None),
         CONTROLLER_MANAGER => ("200m", None),

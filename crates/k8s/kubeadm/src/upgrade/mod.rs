@@ -94,7 +94,7 @@ async fn client(context: &Context, usual: &str) -> Outcome<Client> {
     }
     let what = format!("couldn't create a Kubernetes client from file \"{file}\"");
     let client = Client::of_file(context, file).while_doing(&what)?;
-    Ok(client.telling_if(context, is_dry))
+    Ok(client.dry_run_if(context, is_dry))
 }
 
 async fn dry_folder(context: &Context) -> Outcome<String> {
@@ -147,13 +147,13 @@ async fn health(context: &Context, client: &Client) -> Outcome {
         let mut conditions = node["status"]["conditions"].as_array().into_iter().flatten();
         conditions.any(|it| it["type"] == "Ready" && it["status"] == "True")
     };
-    let tired: Vec<&str> = all
+    let not_ready: Vec<&str> = all
         .filter(|node| !node["metadata"]["labels"][label].is_null() && !is_ready(node))
         .map(|node| client_go::meta(node, "name"))
         .collect();
-    if !tired.is_empty() {
+    if !not_ready.is_empty() {
         let text =
-            format!("there are NotReady control-planes in the cluster: [{}]", tired.join(" "));
+            format!("there are NotReady control-planes in the cluster: [{}]", not_ready.join(" "));
         checks.error("ControlPlaneNodesReady", &text).await?;
     }
     let missing: Vec<String> = CONTROL_PLANE

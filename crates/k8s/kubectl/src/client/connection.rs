@@ -55,7 +55,7 @@ impl Request {
 
     /// Whether the request targets an object with an empty name, so that its path would address the
     /// whole collection.
-    pub(super) fn lacks_name(&self) -> bool {
+    pub(super) fn has_empty_name(&self) -> bool {
         let path = self.target.split('?').next().unwrap_or_default();
         !self.about.is_empty() && (path.ends_with('/') || path.contains("//"))
     }
@@ -326,7 +326,10 @@ impl Connection {
     }
 
     /// Opens a bidirectional message stream, like a WebSocket. Also returns the response head.
-    pub(crate) async fn converse(&self, request: &Request) -> Outcome<(Response, Box<dyn Stream>)> {
+    pub(crate) async fn open_stream(
+        &self,
+        request: &Request,
+    ) -> Outcome<(Response, Box<dyn Stream>)> {
         let message = self.told(request).await?;
         let since_us = self.process.kernel.now_us();
         let (stream, head) = loop {
@@ -348,7 +351,7 @@ impl Connection {
 
     /// Opens a streamed response: the head, then lines.
     pub(crate) async fn open(&self, request: &Request) -> Outcome<(Response, Lines)> {
-        let (head, stream) = self.converse(request).await?;
+        let (head, stream) = self.open_stream(request).await?;
         let buffer = if head.status == 200 { head.body.to_vec() } else { Vec::new() };
         Ok((head, Lines { stream, buffer }))
     }

@@ -75,7 +75,7 @@ impl Discovery {
             };
             Box::pin(client.object(Request::get(client.timed(&path))))
         });
-        let answers = together(asked.collect()).await;
+        let answers = join_all(asked.collect()).await;
         for ((group, version), answer) in versions.iter().zip(answers) {
             // Like kubectl, skip a version that is listed but not served.
             let Ok(list) = answer else { continue };
@@ -173,7 +173,7 @@ fn read_groups(list: &Value) -> Vec<Group> {
 }
 
 /// Awaits several futures concurrently.
-pub(crate) async fn together<T>(mut waiting: Vec<posix::LocalFuture<'_, T>>) -> Vec<T> {
+pub(crate) async fn join_all<T>(mut waiting: Vec<posix::LocalFuture<'_, T>>) -> Vec<T> {
     use std::task::Poll;
     let mut ready: Vec<Option<T>> = waiting.iter().map(|_| None).collect();
     std::future::poll_fn(|cx| {

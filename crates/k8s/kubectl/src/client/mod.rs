@@ -19,7 +19,7 @@ use proto::http::{Header, Response};
 
 pub(crate) use crate::failure::Failure;
 pub(crate) use connection::{Connection, Lines, Request};
-pub(crate) use discovery::{Discovery, together};
+pub(crate) use discovery::{Discovery, join_all};
 pub(crate) use resource::Resource;
 
 use cache::Cache;
@@ -63,7 +63,7 @@ impl Client {
 
     /// Opens a streamed response without checking its status.
     pub(crate) async fn open(&self, request: &Request) -> Outcome<(Response, Box<dyn Stream>)> {
-        self.connection.converse(request).await
+        self.connection.open_stream(request).await
     }
 
     /// The number of warnings that the server has sent.
@@ -78,7 +78,7 @@ impl Client {
 
     /// The body of a successful response.
     pub(crate) async fn body(&self, request: Request) -> Outcome<Vec<u8>> {
-        if request.lacks_name() {
+        if request.has_empty_name() {
             return Err("resource name may not be empty".into());
         }
         let response = self.connection.call(&request).await?;
@@ -111,12 +111,12 @@ impl Client {
     }
 
     /// Upgrades the request to a WebSocket that carries a container's streams.
-    pub(crate) async fn converse(&self, request: Request) -> Outcome<Box<dyn Stream>> {
+    pub(crate) async fn open_stream(&self, request: Request) -> Outcome<Box<dyn Stream>> {
         let request = request
             .header(Header::new("Connection", "Upgrade"))
             .header(Header::new("Upgrade", "websocket"))
             .header(Header::new("Sec-Websocket-Protocol", "v5.channel.k8s.io"));
-        match self.connection.converse(&request).await? {
+        match self.connection.open_stream(&request).await? {
             (head, stream) if head.status == 101 => Ok(stream),
             (head, _) => Err(refusal(&request, &head)),
         }

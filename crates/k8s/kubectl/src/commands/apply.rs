@@ -2,7 +2,7 @@
 //! manifest and the live object, or server-side with `--server-side`.
 //!
 //! Left out: `--prune` and apply sets. The migration of field managers to server-side apply is in
-//! the `upgrade` module.
+//! the `csaupgrade` module.
 
 use apimachinery::{Value, kinds, patch, strategic};
 use serde_json::json;
@@ -122,7 +122,7 @@ async fn apply_remotely(
     let patched = writer.patch_with(target, Patch::Apply, &body, &[("force", force)]).await;
     match patched {
         Ok(object) => {
-            let upgraded = super::upgrade::upgrade(context, writer, target, &object).await?;
+            let upgraded = super::csaupgrade::upgrade(context, writer, target, &object).await?;
             Ok((upgraded.unwrap_or(object), "serverside-applied"))
         }
         Err(failure) if failure.is("Conflict") => {
@@ -269,8 +269,10 @@ pub(super) async fn view(context: &Context) -> Outcome {
         );
         return Err(context.usage(text));
     }
-    let rules =
-        crate::requested::Rules { kind_is_enough: context.flags.bool("all"), ..Default::default() };
+    let rules = crate::requested::Rules {
+        allows_bare_kind: context.flags.bool("all"),
+        ..Default::default()
+    };
     let found = crate::requested::find(context, rules, true).await?;
     all(found.failures)?;
     for target in found.targets {

@@ -227,7 +227,7 @@ impl<'c> Remote<'c> {
         let words: String =
             command.iter().map(|word| format!("command={}&", escaped(word))).collect();
         let request = Request::get(format!("{}/exec?{words}{}", self.pod.path(), &flags[1..]));
-        let stream = self.client.converse(request).await?;
+        let stream = self.client.open_stream(request).await?;
         if let Some(input) = input {
             for piece in input.chunks(PIECE_BYTES) {
                 stream.send([&[exec::STDIN], piece].concat().into());

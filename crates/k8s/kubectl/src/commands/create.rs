@@ -7,7 +7,7 @@ use crate::client::Resource;
 use crate::context::{Context, DryRun};
 use crate::failure::{Failure, Outcome, all};
 use crate::files::OfProcess;
-use crate::generate::{Asked, Generator};
+use crate::generate::{Generator, GeneratorArgs};
 use crate::manifests;
 use crate::output::Printer;
 use crate::requested::target;
@@ -71,7 +71,7 @@ pub(crate) async fn generate(context: &Context, generator: &Generator) -> Outcom
     let printer = printer.typed();
     let (namespace, is_explicit) = context.namespace()?;
     let files = OfProcess(&context.process);
-    let asked = Asked {
+    let asked = GeneratorArgs {
         words: &context.words,
         dashed: &context.dashed,
         flags: &context.flags,

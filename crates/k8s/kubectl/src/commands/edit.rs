@@ -25,7 +25,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
         return Err(Failure::not_here(format!("edit -o {output}")));
     }
     let writer = Writer::new(context).await?;
-    let rules = Rules { kind_is_enough: true, ..Rules::default() };
+    let rules = Rules { allows_bare_kind: true, ..Rules::default() };
     let found = find(context, rules, true).await?;
     all(found.failures)?;
     if found.targets.is_empty() {

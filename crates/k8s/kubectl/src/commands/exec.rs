@@ -95,7 +95,7 @@ async fn join(context: &Context, verb: &str) -> Outcome {
     let command = context.dashed.iter().map(|word| format!("command={}&", escaped(word)));
     let command: String = command.collect();
     let request = Request::get(format!("{}/{verb}?{command}{}", pod.path(), &query[1..]));
-    let stream = context.client().await?.converse(request).await?;
+    let stream = context.client().await?.open_stream(request).await?;
     let mut writing = pin!(write(context, &*stream, takes_stdin));
     let mut reading = pin!(read(context, &*stream));
     std::future::poll_fn(|cx| {

@@ -12,7 +12,7 @@ use crate::output::Printer;
 use crate::output::table::{self, Options, sorted, table};
 use crate::requested::{self, Requested, Rules, Target, find};
 
-const RULES: Rules = Rules { kind_is_enough: true, one_kind: false, validates: false };
+const RULES: Rules = Rules { allows_bare_kind: true, one_kind: false, validates: false };
 
 /// Whether the output is a human-readable table.
 pub(super) fn is_table(context: &Context) -> bool {

@@ -3,7 +3,7 @@
 use apimachinery::kinds::time;
 
 use super::pods;
-use crate::client::{Client, Request, query, together};
+use crate::client::{Client, Request, join_all, query};
 use crate::context::Context;
 use crate::failure::{Failure, Outcome};
 use crate::requested::{Rules, Target, find_words, list};
@@ -55,7 +55,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
     for (pod, container) in &sources {
         streams.push(Box::pin(follow(context, client, pod, container)));
     }
-    together(streams).await.into_iter().collect()
+    join_all(streams).await.into_iter().collect()
 }
 
 async fn follow(context: &Context, client: &Client, pod: &Target, container: &str) -> Outcome {

@@ -48,7 +48,7 @@ async fn run(context: &Context, marks: &Marks) -> Outcome {
     context.namespace()?;
     check(context, &resources, &changes, marks, writer.dry_run)?;
     let is_local = flags.bool("local");
-    let rules = Rules { kind_is_enough: flags.bool("all"), ..Rules::default() };
+    let rules = Rules { allows_bare_kind: flags.bool("all"), ..Rules::default() };
     let found = match is_local {
         true => find_local(context).await?,
         false => find_words(context, &resources, rules, true).await?,

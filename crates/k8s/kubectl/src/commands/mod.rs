@@ -7,6 +7,7 @@ mod certificate;
 mod config;
 mod cp;
 pub(crate) mod create;
+mod csaupgrade;
 mod delete;
 mod diff;
 mod edit;
@@ -26,7 +27,6 @@ mod scale;
 mod server;
 mod token;
 mod top;
-mod upgrade;
 mod version;
 mod wait;
 mod waiting;
@@ -96,7 +96,7 @@ pub(crate) fn tree() -> Command {
         config::command(),
         Command::new("version", flags::VERSION, program!(version::run)),
     ];
-    below.extend(crate::deeds::commands());
+    below.extend(crate::actions::commands());
     below.extend(ABSENT.iter().map(|name| Command::new(name, NOTHING, Run::Absent)));
     below.sort_by_key(|command| command.name);
     Command::new("kubectl", NOTHING, Run::Group).below(below)

@@ -25,7 +25,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
     if flags.int("current-replicas") < -1 {
         return Err("The --current-replicas must specify an integer of -1 or greater".into());
     }
-    let rules = Rules { kind_is_enough: flags.bool("all"), ..Rules::default() };
+    let rules = Rules { allows_bare_kind: flags.bool("all"), ..Rules::default() };
     let found = find(context, rules, true).await?;
     if !flags.text("resource-version").is_empty() && found.targets.len() > 1 {
         return Err("cannot use --resource-version with multiple resources".into());

@@ -32,7 +32,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
         ns => limit_us(ns),
     };
     let until_us = context.process.kernel.now_us().saturating_add(limit_us);
-    let rules = Rules { kind_is_enough: flags.bool("all"), ..Rules::default() };
+    let rules = Rules { allows_bare_kind: flags.bool("all"), ..Rules::default() };
     let is_for_creation =
         conditions.iter().any(|condition| matches!(condition, Condition::Created));
     let is_for_deletion =

@@ -11,7 +11,7 @@ use crate::output::Printer;
 use crate::output::table::{self, Options, table};
 use crate::requested::{Requested, Rules, pages, requested};
 
-const RULES: Rules = Rules { kind_is_enough: true, one_kind: true, validates: false };
+const RULES: Rules = Rules { allows_bare_kind: true, one_kind: true, validates: false };
 
 /// Prints events as table rows or in the `-o` format.
 enum Output {

@@ -196,7 +196,7 @@ fn environment(page: &mut Page, container: &Value, pod: Option<&Value>) {
         let (field, resource) = (&from["fieldRef"], &from["resourceFieldRef"]);
         if !field.is_null() {
             let path = text(&field["fieldPath"]);
-            let value = pod.map(|pod| own_field(pod, path)).unwrap_or_default();
+            let value = pod.map(|pod| field_ref_value(pod, path)).unwrap_or_default();
             page.line(3, format!("{name}:\t{value} ({}:{path})", text(&field["apiVersion"])));
         } else if !resource.is_null() {
             let value = resources::of_container(container, resource);
@@ -216,7 +216,7 @@ fn environment(page: &mut Page, container: &Value, pod: Option<&Value>) {
 }
 
 /// The value of a downward API `fieldRef`, for the fields that kubectl resolves.
-fn own_field(pod: &Value, path: &str) -> String {
+fn field_ref_value(pod: &Value, path: &str) -> String {
     let metadata = &pod["metadata"];
     let map = |field: &str| {
         let pairs = fields(&metadata[field]);

@@ -142,7 +142,7 @@ pub(super) fn quality(pod: &Value) -> String {
     let spec = &pod["spec"];
     let containers = items(&spec["initContainers"]).iter().chain(items(&spec["containers"]));
     let mut classes: Vec<&str> =
-        containers.map(|container| quality_of(&container["resources"])).collect();
+        containers.map(|container| qos_class_of(&container["resources"])).collect();
     classes.dedup();
     match classes[..] {
         [] => "BestEffort".into(),
@@ -151,7 +151,7 @@ pub(super) fn quality(pod: &Value) -> String {
     }
 }
 
-fn quality_of(requirements: &Value) -> &'static str {
+fn qos_class_of(requirements: &Value) -> &'static str {
     let [requests, limits] = ["requests", "limits"].map(|field| amounts(&requirements[field]));
     if requests.is_empty() && limits.is_empty() {
         return "BestEffort";

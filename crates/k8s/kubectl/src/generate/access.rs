@@ -9,7 +9,7 @@ use golang::pflag::{Kind, Spec};
 use serde_json::json;
 
 use super::object::{metadata, name, set_unless_empty};
-use super::{Asked, Generator, LIST};
+use super::{Generator, GeneratorArgs, LIST};
 
 const GROUP: &str = "rbac.authorization.k8s.io";
 
@@ -114,7 +114,7 @@ fn binding(
     kind: &str,
     metadata: Value,
     (role_kind, role): (&str, &str),
-    asked: &Asked<'_>,
+    asked: &GeneratorArgs<'_>,
 ) -> Result<Vec<Value>, String> {
     let mut subjects = Vec::new();
     for (flag, kind) in [("user", "User"), ("group", "Group")] {
@@ -154,7 +154,7 @@ struct Resource {
 }
 
 impl Grant {
-    fn of(asked: &Asked<'_>) -> Grant {
+    fn of(asked: &GeneratorArgs<'_>) -> Grant {
         let verbs = once(asked.flags.slice("verb"));
         let all = |text: &String| text == "*";
         let verbs = if verbs.iter().any(all) { vec!["*".into()] } else { verbs };
@@ -261,7 +261,7 @@ fn once(texts: Vec<String>) -> Vec<String> {
     kept
 }
 
-fn role(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
+fn role(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     let name = name(asked, ROLE.name)?;
     let grant = Grant::of(asked);
     if grant.verbs.is_empty() {
@@ -279,7 +279,7 @@ fn role(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
     })])
 }
 
-fn cluster_role(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
+fn cluster_role(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     let name = name(asked, CLUSTER_ROLE.name)?;
     let (grant, urls) = (Grant::of(asked), once(asked.flags.slice("non-resource-url")));
     let mut object = json!({

@@ -17,11 +17,11 @@ pub(crate) struct Generator {
     pub(crate) flags: &'static [Spec],
     /// Builds the objects, in the order in which to send them. The error is printed after `error:
     /// `.
-    pub(crate) make: for<'a> fn(&'a Asked<'a>) -> Result<Vec<Value>, String>,
+    pub(crate) make: for<'a> fn(&'a GeneratorArgs<'a>) -> Result<Vec<Value>, String>,
 }
 
 /// The command line of a generator.
-pub(crate) struct Asked<'a> {
+pub(crate) struct GeneratorArgs<'a> {
     /// Positional arguments before `--`.
     pub(crate) words: &'a [String],
     /// Arguments after `--`.

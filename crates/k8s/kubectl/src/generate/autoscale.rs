@@ -5,7 +5,7 @@ use apimachinery::Value;
 use golang::pflag::{Kind, Spec};
 use serde_json::json;
 
-use super::Asked;
+use super::GeneratorArgs;
 use super::object::{metadata, set_unless_empty};
 use crate::quantity::Quantity;
 
@@ -20,7 +20,7 @@ pub(crate) const FLAGS: &[Spec] = &[
 ];
 
 /// Validates the flags before the target is fetched.
-pub(crate) fn check(asked: &Asked<'_>) -> Result<(), String> {
+pub(crate) fn check(asked: &GeneratorArgs<'_>) -> Result<(), String> {
     let [min, max] = ["min", "max"].map(|flag| asked.flags.int(flag));
     if max < 1 {
         return Err(format!("--max=MAXPODS is required and must be at least 1, max: {max}"));
@@ -40,7 +40,7 @@ pub(crate) fn check(asked: &Asked<'_>) -> Result<(), String> {
 pub(crate) fn autoscaler(
     target: &Value,
     resource: &str,
-    asked: &Asked<'_>,
+    asked: &GeneratorArgs<'_>,
 ) -> Result<Value, String> {
     const SCALABLE: [&str; 4] =
         ["Deployment", "ReplicaSet", "ReplicationController", "StatefulSet"];
@@ -75,7 +75,7 @@ pub(crate) fn autoscaler(
     }))
 }
 
-fn metrics(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
+fn metrics(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     let mut metrics = Vec::new();
     let mut add = |name: &str, target: Value| {
         metrics.push(json!({"resource": {"name": name, "target": target}, "type": "Resource"}));

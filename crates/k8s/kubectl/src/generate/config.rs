@@ -10,7 +10,7 @@ use serde_json::{Map, json};
 
 use super::object::{metadata, name, set_unless_empty};
 use super::sources::{Entry, check_combination, env_files, files, literals};
-use super::{Asked, Generator, LIST};
+use super::{Generator, GeneratorArgs, LIST};
 
 const FROM_FILE: Spec = Spec::new(
     "from-file",
@@ -81,7 +81,7 @@ pub(super) const SECRET_DOCKER_REGISTRY: Generator = Generator {
     make: docker_registry,
 };
 
-fn config_map(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
+fn config_map(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     let name = name(asked, CONFIG_MAP.name)?;
     check_combination(asked)?;
     let (mut data, mut binary) = (Map::new(), Map::new());
@@ -123,7 +123,7 @@ fn config_map(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
     Ok(vec![object])
 }
 
-fn generic(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
+fn generic(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     let name = name(asked, SECRET_GENERIC.name)?;
     check_combination(asked)?;
     let mut data = Map::new();
@@ -147,7 +147,7 @@ fn add_to_secret(data: &mut Map<String, Value>, (key, bytes): Entry) -> Result<(
     Ok(())
 }
 
-fn tls(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
+fn tls(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     let name = name(asked, SECRET_TLS.name)?;
     let (cert, key) = (asked.flags.text("cert"), asked.flags.text("key"));
     if cert.is_empty() || key.is_empty() {
@@ -164,7 +164,7 @@ fn tls(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
     Ok(vec![secret(name, asked, "kubernetes.io/tls", data)])
 }
 
-fn docker_registry(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
+fn docker_registry(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     const KEY: &str = ".dockerconfigjson";
     let name = name(asked, SECRET_DOCKER_REGISTRY.name)?;
     let [user, password, email, server] =
@@ -196,7 +196,7 @@ fn docker_registry(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
     Ok(vec![secret(name, asked, "kubernetes.io/dockerconfigjson", data)])
 }
 
-fn secret(name: &str, asked: &Asked<'_>, kind: &str, data: Map<String, Value>) -> Value {
+fn secret(name: &str, asked: &GeneratorArgs<'_>, kind: &str, data: Map<String, Value>) -> Value {
     let hashed = json!({"kind": "Secret", "type": kind, "name": name, "data": data});
     let mut object = json!({
         "apiVersion": "v1",
@@ -209,7 +209,7 @@ fn secret(name: &str, asked: &Asked<'_>, kind: &str, data: Map<String, Value>) -
 }
 
 /// The name, with a ten-character hash of name and contents if `--append-hash` is set.
-fn with_hash(name: &str, asked: &Asked<'_>, hashed: &Value) -> String {
+fn with_hash(name: &str, asked: &GeneratorArgs<'_>, hashed: &Value) -> String {
     if !asked.flags.bool("append-hash") {
         return name.to_string();
     }

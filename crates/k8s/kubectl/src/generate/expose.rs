@@ -8,7 +8,7 @@ use golang::quote::quote;
 use serde_json::json;
 
 use super::object::{int_or_string, labelled, parse_labels, set_unless_empty};
-use super::{Asked, overrides};
+use super::{GeneratorArgs, overrides};
 use crate::place::at;
 
 /// Its own flags, without those that all generators share and those that name files.
@@ -30,7 +30,7 @@ pub(crate) const FLAGS: &[Spec] = &[
 ];
 
 /// The service for `target`.
-pub(crate) fn service(target: &Value, asked: &Asked<'_>) -> Result<Value, String> {
+pub(crate) fn service(target: &Value, asked: &GeneratorArgs<'_>) -> Result<Value, String> {
     let flags = asked.flags;
     let target = Target::new(target)?;
     let selector = match flags.text("selector") {
@@ -97,7 +97,7 @@ type Offered = (String, Vec<String>);
 fn service_ports(
     ports: &[String],
     offered: &[Offered],
-    asked: &Asked<'_>,
+    asked: &GeneratorArgs<'_>,
 ) -> Result<Vec<Value>, String> {
     let protocol = asked.flags.text("protocol");
     let mut entries = Vec::new();

@@ -5,7 +5,7 @@ use golang::pflag::{Kind, Spec};
 use serde_json::{Map, json};
 
 use super::object::{int_or_string, metadata, name, set_unless_empty};
-use super::{Asked, Generator, LIST};
+use super::{Generator, GeneratorArgs, LIST};
 
 pub(super) const INGRESS: Generator = Generator {
     name: "ingress",
@@ -25,7 +25,7 @@ pub(super) const INGRESS: Generator = Generator {
     make: ingress,
 };
 
-fn ingress(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
+fn ingress(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     let name = name(asked, INGRESS.name)?;
     let (rules, fallback) = (asked.flags.slice("rule"), asked.flags.text("default-backend"));
     if rules.is_empty() && fallback.is_empty() {

@@ -19,7 +19,7 @@ mod sources;
 mod valid;
 mod workload;
 
-pub(crate) use asked::{Asked, Disk, Generator};
+pub(crate) use asked::{Disk, Generator, GeneratorArgs};
 pub(crate) use object::label_selector;
 pub(crate) use policy::limits;
 pub(crate) use run::RUN;

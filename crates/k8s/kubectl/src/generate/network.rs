@@ -7,7 +7,7 @@ use golang::{number, quote};
 use serde_json::json;
 
 use super::object::{metadata, name, set_unless_empty};
-use super::{Asked, Generator, valid};
+use super::{Generator, GeneratorArgs, valid};
 
 const TCP: Spec = Spec::new("tcp", Kind::Slice, "", "A port, or port:targetPort.");
 
@@ -49,7 +49,7 @@ pub(super) const EXTERNAL_NAME: Generator = Generator {
     make: |asked| service(asked, "ExternalName"),
 };
 
-fn service(asked: &Asked<'_>, kind: &str) -> Result<Vec<Value>, String> {
+fn service(asked: &GeneratorArgs<'_>, kind: &str) -> Result<Vec<Value>, String> {
     let name = name(asked, &format!("service {}", kind.to_lowercase()))?;
     let (cluster_ip, external) = (asked.flags.text("clusterip"), asked.flags.text("external-name"));
     let pairs = asked.flags.slice("tcp");

@@ -6,10 +6,10 @@ use apimachinery::Value;
 use apimachinery::selector::{Operator, Selector};
 use serde_json::json;
 
-use super::Asked;
+use super::GeneratorArgs;
 
 /// The single, required NAME argument of `kubectl create COMMAND`.
-pub(super) fn name<'a>(asked: &Asked<'a>, command: &str) -> Result<&'a str, String> {
+pub(super) fn name<'a>(asked: &GeneratorArgs<'a>, command: &str) -> Result<&'a str, String> {
     match asked.words {
         [name] => Ok(name),
         words => Err(format!(

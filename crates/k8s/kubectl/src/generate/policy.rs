@@ -5,7 +5,7 @@ use golang::pflag::{Kind, Spec};
 use serde_json::{Map, json};
 
 use super::object::{int_or_string, label_selector, metadata, name, set_unless_empty};
-use super::{Asked, Generator};
+use super::{Generator, GeneratorArgs};
 use crate::quantity::Quantity;
 
 pub(super) const NAMESPACE: Generator = Generator {
@@ -73,7 +73,7 @@ pub(super) const PRIORITY_CLASS: Generator = Generator {
     make: priority_class,
 };
 
-fn quota(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
+fn quota(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     let name = name(asked, QUOTA.name)?;
     let mut spec = json!({});
     set_unless_empty(&mut spec, "hard", limits(asked.flags.text("hard"))?);
@@ -108,7 +108,7 @@ pub(crate) fn limits(spec: &str) -> Result<Value, String> {
     Ok(Value::Object(limits))
 }
 
-fn budget(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
+fn budget(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     let name = name(asked, BUDGET.name)?;
     let [selector, least, most] =
         ["selector", "min-available", "max-unavailable"].map(|flag| asked.flags.text(flag));
@@ -137,7 +137,7 @@ fn budget(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
     })])
 }
 
-fn priority_class(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
+fn priority_class(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     let mut object = json!({
         "apiVersion": "scheduling.k8s.io/v1",
         "kind": "PriorityClass",

@@ -11,7 +11,7 @@ use golang::quote::quote;
 use serde_json::json;
 
 use super::object::{labelled, parse_labels, set_unless_empty};
-use super::{Asked, Generator, LIST, overrides, valid};
+use super::{Generator, GeneratorArgs, LIST, overrides, valid};
 use crate::place::at;
 
 pub(crate) const RUN: Generator = Generator {
@@ -69,7 +69,7 @@ pub(crate) const RUN: Generator = Generator {
     make: run,
 };
 
-fn run(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
+fn run(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     let flags = asked.flags;
     let mut annotations = BTreeMap::new();
     let mut invalid = Vec::new();
@@ -173,7 +173,7 @@ fn run(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
 }
 
 /// Validates the flag combinations. Returns the port, if there is one.
-fn check(asked: &Asked<'_>) -> Result<Option<i64>, String> {
+fn check(asked: &GeneratorArgs<'_>) -> Result<Option<i64>, String> {
     let flags = asked.flags;
     let image = flags.text("image");
     if image.is_empty() {

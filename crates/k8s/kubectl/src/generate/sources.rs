@@ -1,7 +1,7 @@
 //! The data sources of `create configmap` and `create secret`: literals, files, directories and env
 //! files.
 
-use super::{Asked, Disk, valid};
+use super::{Disk, GeneratorArgs, valid};
 
 /// A key and its value. Entries are added in command-line order.
 pub(super) type Entry = (String, Vec<u8>);
@@ -10,7 +10,7 @@ pub(super) type Entry = (String, Vec<u8>);
 pub(super) type Add<'a> = dyn FnMut(Entry) -> Result<(), String> + 'a;
 
 /// Env files cannot be combined with other sources.
-pub(super) fn check_combination(asked: &Asked<'_>) -> Result<(), String> {
+pub(super) fn check_combination(asked: &GeneratorArgs<'_>) -> Result<(), String> {
     let given = |flag: &str| !asked.flags.slice(flag).is_empty();
     match given("from-env-file") && (given("from-file") || given("from-literal")) {
         true => Err("from-env-file cannot be combined with from-file or from-literal".into()),

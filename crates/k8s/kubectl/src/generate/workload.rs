@@ -5,7 +5,7 @@ use golang::pflag::{Kind, Spec};
 use serde_json::json;
 
 use super::object::{metadata, name, set_unless_empty};
-use super::{Asked, Generator};
+use super::{Generator, GeneratorArgs};
 
 pub(super) const DEPLOYMENT: Generator = Generator {
     name: "deployment",
@@ -48,7 +48,7 @@ pub(super) const CRONJOB: Generator = Generator {
     make: cronjob,
 };
 
-fn deployment(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
+fn deployment(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     let name = name(asked, DEPLOYMENT.name)?;
     let images = asked.flags.slice("image");
     if images.len() > 1 && !asked.dashed.is_empty() {
@@ -100,7 +100,7 @@ fn container_name(image: &str) -> String {
     format!("{}-{}", bare.replace(['_', '.'], "-"), suffix.collect::<String>())
 }
 
-fn job(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
+fn job(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     let name = name(asked, JOB.name)?;
     let (image, from) = (asked.flags.text("image"), asked.flags.text("from"));
     if image.is_empty() == from.is_empty() {
@@ -121,7 +121,7 @@ fn job(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
     })])
 }
 
-fn cronjob(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
+fn cronjob(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     let name = name(asked, CRONJOB.name)?;
     let restart = match asked.flags.text("restart") {
         "" => "OnFailure",

@@ -59,11 +59,11 @@ impl Paths {
         {
             return Err(format!("stat {name}: {}", go_error(error)));
         }
-        self.load_what_is_there(process)
+        self.load_existing(process)
     }
 
     /// Like `load`, but always skips missing files. For commands that edit the config.
-    pub(crate) fn load_what_is_there(&self, process: &Process) -> Result<Config, String> {
+    pub(crate) fn load_existing(&self, process: &Process) -> Result<Config, String> {
         let mut merged = Config::default();
         let mut errors = Vec::new();
         for name in self.all() {

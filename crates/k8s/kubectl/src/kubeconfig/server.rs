@@ -24,7 +24,7 @@ pub(crate) struct Server {
 }
 
 /// The part of a config that a command uses.
-pub(crate) struct Chosen<'c> {
+pub(crate) struct SelectedConfig<'c> {
     config: &'c Config,
     flags: &'c FlagSet,
     process: &'c Process,
@@ -46,9 +46,9 @@ const USER_FLAGS: [(&str, &str); 7] = [
     ("password", "password"),
 ];
 
-impl<'c> Chosen<'c> {
+impl<'c> SelectedConfig<'c> {
     pub(crate) fn new(config: &'c Config, flags: &'c FlagSet, process: &'c Process) -> Self {
-        Chosen { config, flags, process }
+        SelectedConfig { config, flags, process }
     }
 
     fn context_name(&self) -> &str {

@@ -5,13 +5,13 @@ use apimachinery::selector::Selector;
 use apimachinery::yaml::Documents;
 use apimachinery::{Value, kinds, patch, strategic};
 
-use super::{Folder, Resource, objects, texts};
+use super::{Kustomization, Resource, objects, texts};
 use crate::client::Resource as Kind;
 use crate::place::at;
 
 const WORKLOADS: [&str; 5] = ["Deployment", "ReplicaSet", "DaemonSet", "StatefulSet", "Job"];
 
-impl Folder<'_> {
+impl Kustomization<'_> {
     pub(super) fn change(&self, resources: &mut [Resource]) -> Result<(), String> {
         let wanted = &self.wanted;
         let text = |name: &str| wanted[name].as_str().unwrap_or_default();

@@ -3,9 +3,9 @@
 use apimachinery::Value;
 use serde_json::{Map, json};
 
-use super::{Folder, Resource, append, texts};
+use super::{Kustomization, Resource, append, texts};
 
-impl Folder<'_> {
+impl Kustomization<'_> {
     pub(super) fn generate(&self, resources: &mut Vec<Resource>) -> Result<(), String> {
         for (field, kind) in [("configMapGenerator", "ConfigMap"), ("secretGenerator", "Secret")] {
             for wanted in self.wanted[field].as_array().into_iter().flatten() {

@@ -1,6 +1,6 @@
 //! Kustomize (`kustomize/api`): builds the objects of a directory with a `kustomization.yaml`.
 //!
-//! [`Folder`] is one such directory. Its objects pass through the transformers in [`change`], and
+//! [`Kustomization`] is one such directory. Its objects pass through the transformers in [`change`], and
 //! finally [`names`] updates name references. Rejected with an error: components, replacements,
 //! variables, Helm charts, plugins, remote bases.
 
@@ -68,7 +68,7 @@ pub(crate) fn build(process: &Process, folder: &str) -> Result<Built, String> {
     let root = process.path(folder).to_string();
     confirm(process, folder, &root).map_err(|why| format!("must build at directory: {why}"))?;
     let mut warnings = Vec::new();
-    let mut resources = Folder::load(process, root, &mut warnings)?.build(&mut warnings)?;
+    let mut resources = Kustomization::load(process, root, &mut warnings)?.build(&mut warnings)?;
     names::finish(&mut resources);
     Ok(Built { objects: resources.into_iter().map(|resource| resource.object).collect(), warnings })
 }
@@ -134,18 +134,18 @@ const OLD: [(&str, &str); 4] = [
 ];
 
 /// A directory and its parsed `kustomization.yaml`.
-struct Folder<'a> {
+struct Kustomization<'a> {
     process: &'a Process,
     root: String,
     wanted: Value,
 }
 
-impl<'a> Folder<'a> {
+impl<'a> Kustomization<'a> {
     fn load(
         process: &'a Process,
         root: String,
         warnings: &mut Vec<String>,
-    ) -> Result<Folder<'a>, String> {
+    ) -> Result<Kustomization<'a>, String> {
         let read = |name: &&str| process.files().read(&path::join(&root, name)).ok();
         let mut found = NAMES.iter().filter_map(read);
         let Some(bytes) = found.next() else {
@@ -179,7 +179,7 @@ impl<'a> Folder<'a> {
                 ));
             }
         }
-        Ok(Folder { process, root, wanted })
+        Ok(Kustomization { process, root, wanted })
     }
 
     fn build(&self, warnings: &mut Vec<String>) -> Result<Vec<Resource>, String> {
@@ -226,7 +226,7 @@ impl<'a> Folder<'a> {
                     self.root
                 ));
             }
-            let folder = Folder::load(self.process, full.clone(), warnings)
+            let folder = Kustomization::load(self.process, full.clone(), warnings)
                 .map_err(|why| format!("couldn't make target for path '{full}': {why}"))?;
             let built = folder.build(warnings);
             let built =

@@ -5,7 +5,7 @@ use golang::pflag::FlagSet;
 
 use super::{Files, compare, recordings, words};
 use crate::flags as groups;
-use crate::generate::{Asked, Disk, GENERATORS, Generator, RUN};
+use crate::generate::{Disk, GENERATORS, Generator, GeneratorArgs, RUN};
 
 impl Disk for Files {
     fn read(&self, path: &str) -> Result<Vec<u8>, String> {
@@ -60,7 +60,7 @@ fn run(mut line: &[String]) -> (Result<Vec<Value>, String>, FlagSet) {
     };
     let files = files();
     let namespace = flags.text("namespace");
-    let asked = Asked {
+    let asked = GeneratorArgs {
         words: &words,
         dashed,
         flags: &flags,

@@ -184,7 +184,7 @@ impl Image {
     }
 
     /// Whether the image is a stub service.
-    pub(crate) fn is_only_there(&self) -> bool {
+    pub(crate) fn is_stub(&self) -> bool {
         matches!(self.holds, Holds::Service(_))
     }
 

@@ -49,7 +49,7 @@ pub(crate) struct Sandbox {
 }
 
 /// The configuration of a container.
-pub(crate) struct Wish {
+pub(crate) struct ContainerConfig {
     pub(crate) pod: Rc<Sandbox>,
     pub(crate) name: String,
     pub(crate) image: Image,
@@ -71,7 +71,7 @@ pub(crate) enum State {
 
 pub(crate) struct Container {
     pub(crate) id: String,
-    pub(crate) wish: Wish,
+    pub(crate) wish: ContainerConfig,
     pub(crate) root: Rc<Root>,
     /// The pid of its init process.
     pub(crate) pid: u32,

@@ -9,7 +9,7 @@ use posix::{
 };
 
 use super::images::Holds;
-use super::{Container, ROOTS, Runtime, State, Wish, log, new_id};
+use super::{Container, ContainerConfig, ROOTS, Runtime, State, log, new_id};
 
 const PIPE_BYTES: usize = 64 << 10;
 /// Host paths mounted into every container.
@@ -34,7 +34,11 @@ impl NotFound {
 }
 
 /// Starts a container. It exits immediately if its executable is missing.
-pub(crate) fn start(kernel: &Rc<dyn Kernel>, runtime: &Rc<Runtime>, wish: Wish) -> Rc<Container> {
+pub(crate) fn start(
+    kernel: &Rc<dyn Kernel>,
+    runtime: &Rc<Runtime>,
+    wish: ContainerConfig,
+) -> Rc<Container> {
     let id = new_id(&**kernel);
     let root = Rc::new(root(&**kernel, &id, &wish));
     let pod = &wish.pod;
@@ -114,7 +118,7 @@ fn follow(
 }
 
 /// Starts the process: a real lab program or a stub service.
-fn begin(process: Process, wish: &Wish) -> Watch {
+fn begin(process: Process, wish: &ContainerConfig) -> Watch {
     let Holds::Service(service) = &wish.image.holds else { return process.run() };
     let service = *service;
     if wish.words.first() != wish.image.entrypoint().first() {
@@ -173,7 +177,7 @@ fn inside(
 }
 
 /// Builds the container's root filesystem and mounts.
-fn root(kernel: &dyn Kernel, id: &str, wish: &Wish) -> Root {
+fn root(kernel: &dyn Kernel, id: &str, wish: &ContainerConfig) -> Root {
     let files = kernel.files();
     let folder = format!("{ROOTS}/{id}/rootfs");
     for inner in FOLDERS.split(' ') {

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use apimachinery::Value;
 
 use super::{BACKOFF_MAX_US, BACKOFF_US, Pod, sync_us};
-use crate::containers::{Image, Wish};
+use crate::containers::{ContainerConfig, Image};
 use crate::node::Node;
 use crate::volumes::{self, Lacking, list, text};
 
@@ -94,7 +94,7 @@ impl Pod {
         wish: &Value,
         image: Image,
         attempt: u32,
-    ) -> Result<Wish, Lacking> {
+    ) -> Result<ContainerConfig, Lacking> {
         let env = volumes::env(&node.api, pod, wish).await?;
         let words = |field: &str| -> Vec<String> {
             let words = list(wish, field).filter_map(Value::as_str);
@@ -118,7 +118,7 @@ impl Pod {
         };
         let mut mounts = volumes::mounts(&volumes, wish)?;
         mounts.extend(volumes::hosts(&**node.kernel(), pod, &self.ip()));
-        Ok(Wish {
+        Ok(ContainerConfig {
             mounts,
             host_name: volumes::host_name(&**node.kernel(), pod),
             name: text(wish, "name").into(),

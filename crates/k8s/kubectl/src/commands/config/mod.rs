@@ -36,7 +36,7 @@ pub(super) fn command() -> Command {
 
 /// Loads the kubeconfig. A missing file counts as empty.
 fn load(context: &Context) -> Outcome<Config> {
-    Ok(context.paths().load_what_is_there(&context.process)?)
+    Ok(context.paths().load_existing(&context.process)?)
 }
 
 fn save(context: &Context, old: &Config, new: &Config) -> Outcome {

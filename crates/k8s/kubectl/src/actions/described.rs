@@ -6,7 +6,7 @@ use crate::failure::{Outcome, all};
 use crate::manifests;
 use crate::requested::{Found, Rules, find, list};
 
-const RULES: Rules = Rules { kind_is_enough: true, one_kind: false, validates: false };
+const RULES: Rules = Rules { allows_bare_kind: true, one_kind: false, validates: false };
 
 pub(super) async fn run(context: &Context) -> Outcome {
     if context.words.is_empty() && !manifests::are_given(context) {

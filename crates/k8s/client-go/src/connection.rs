@@ -24,7 +24,7 @@ const PING_US: u64 = 15_000_000;
 /// The error for requests on a dropped connection.
 pub(crate) const LOST: &str = "http2: client connection lost";
 
-pub(crate) struct Line {
+pub(crate) struct Connection {
     pub(crate) peer: Peer,
     /// When data was last received from the server.
     heard_us: Cell<u64>,
@@ -34,7 +34,7 @@ pub(crate) struct Line {
 }
 
 /// Unregisters a pending read when dropped.
-struct Waits<'l>(&'l Line, u64);
+struct Waits<'l>(&'l Connection, u64);
 
 impl Drop for Waits<'_> {
     fn drop(&mut self) {
@@ -42,10 +42,10 @@ impl Drop for Waits<'_> {
     }
 }
 
-impl Line {
-    pub(crate) fn new(peer: Peer, now_us: u64) -> Line {
+impl Connection {
+    pub(crate) fn new(peer: Peer, now_us: u64) -> Connection {
         let (last, waiting) = Default::default();
-        Line { peer: peer.dialing_for(DIAL_US), heard_us: Cell::new(now_us), last, waiting }
+        Connection { peer: peer.dialing_for(DIAL_US), heard_us: Cell::new(now_us), last, waiting }
     }
 
     /// Awaits a read from the server; `None` if the connection is lost first.
@@ -76,7 +76,7 @@ impl Line {
     }
 
     /// Runs the health check for as long as it is polled.
-    pub(crate) async fn watch_over(self: Rc<Self>, kernel: Rc<dyn Kernel>) {
+    pub(crate) async fn run_health_check(self: Rc<Self>, kernel: Rc<dyn Kernel>) {
         loop {
             let quiet_us = self.heard_us.get() + IDLE_US;
             if kernel.now_us() < quiet_us {

@@ -21,8 +21,8 @@ pub(super) async fn find(context: &Context, words: &[String]) -> Outcome<Vec<Tar
         }
         find_local(context).await?
     } else {
-        let kind_is_enough = context.path.starts_with("kubectl rollout ");
-        find_words(context, words, Rules { kind_is_enough, ..Rules::default() }, true).await?
+        let allows_bare_kind = context.path.starts_with("kubectl rollout ");
+        find_words(context, words, Rules { allows_bare_kind, ..Rules::default() }, true).await?
     };
     all(found.failures)?;
     Ok(found.targets)

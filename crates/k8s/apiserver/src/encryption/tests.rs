@@ -33,8 +33,8 @@ resources:
     )
 }
 
-fn vault(config: &str) -> Vault {
-    Vault::new("/registry", "enc.yaml", config).unwrap()
+fn encryption(config: &str) -> Encryption {
+    Encryption::new("/registry", "enc.yaml", config).unwrap()
 }
 
 fn stored(text: &str) -> Bytes {
@@ -61,13 +61,13 @@ const MAP_KEY: &str = "/registry/configmaps/default/app";
 
 #[test]
 fn values_encrypted_by_a_real_server_can_be_decrypted() {
-    let vault = vault(&config("key1"));
+    let encryption = encryption(&config("key1"));
     for (key, value, kind, name) in [
         (SECRET_KEY, SECRET, "Secret", "db"),
         (MAP_KEY, MAP, "ConfigMap", "app"),
         ("/registry/serviceaccounts/default/robot", ACCOUNT, "ServiceAccount", "robot"),
     ] {
-        let opened = vault.open(key, &stored(value)).unwrap();
+        let opened = encryption.open(key, &stored(value)).unwrap();
         let object = protobuf::decode(&opened.value).unwrap();
         assert_eq!((&object["kind"], &object["metadata"]["name"]), (&kind.into(), &name.into()));
         assert!(!opened.is_stale);
@@ -76,36 +76,37 @@ fn values_encrypted_by_a_real_server_can_be_decrypted() {
 
 #[test]
 fn decryption_needs_the_key_named_in_the_value() {
-    let renamed = vault(&config("other"));
+    let renamed = encryption(&config("other"));
     let why = renamed.open(SECRET_KEY, &stored(SECRET)).unwrap_err();
     assert_eq!(why, "no matching key was found for the provided AES transformer");
-    let plain = Vault::default().open(SECRET_KEY, &stored(SECRET)).unwrap_err();
+    let plain = Encryption::default().open(SECRET_KEY, &stored(SECRET)).unwrap_err();
     assert_eq!(plain, "identity transformer tried to read encrypted data");
     // With AES-GCM a value belongs to its key in etcd.
-    let moved = vault(&config("key1")).open("/registry/configmaps/default/moved", &stored(MAP));
+    let moved =
+        encryption(&config("key1")).open("/registry/configmaps/default/moved", &stored(MAP));
     assert_eq!(moved.unwrap_err(), "cipher: message authentication failed");
 }
 
 #[test]
 fn encryption_round_trips() {
     let kernel: Rc<dyn Kernel> = Bench::new().server.kernel.clone();
-    let vault = vault(&config("key1"));
+    let encryption = encryption(&config("key1"));
     let value = Bytes::from_static(b"k8s\0 and the rest of it");
     for (key, begins) in [
         (SECRET_KEY, "k8s:enc:aescbc:v1:key1:"),
         (MAP_KEY, "k8s:enc:aesgcm:v1:g1:"),
         ("/registry/serviceaccounts/a/b", "k8s:enc:secretbox:v1:s1:"),
     ] {
-        let sealed = vault.seal(&kernel, key, value.clone());
+        let sealed = encryption.seal(&kernel, key, value.clone());
         assert!(sealed.starts_with(begins.as_bytes()));
-        assert_ne!(sealed, vault.seal(&kernel, key, value.clone()), "no two are the same");
-        let opened = vault.open(key, &sealed).unwrap();
+        assert_ne!(sealed, encryption.seal(&kernel, key, value.clone()), "no two are the same");
+        let opened = encryption.open(key, &sealed).unwrap();
         assert_eq!(opened, Opened { value: value.clone(), is_stale: false });
     }
     // Unencrypted values stay readable and are marked stale.
-    let old = vault.open(SECRET_KEY, &value).unwrap();
+    let old = encryption.open(SECRET_KEY, &value).unwrap();
     assert_eq!(old, Opened { value: value.clone(), is_stale: true });
-    assert_eq!(vault.seal(&kernel, "/registry/pods/a/b", value.clone()), value);
+    assert_eq!(encryption.seal(&kernel, "/registry/pods/a/b", value.clone()), value);
 }
 
 #[test]
@@ -116,7 +117,7 @@ fn rules_are_found_by_resource_then_group_then_all() {
         )
     };
     let rules = [rule("pods", "own"), rule("*.apps", "group"), rule("*.*", "all")].concat();
-    let vault = vault(&format!(
+    let encryption = encryption(&format!(
         "kind: EncryptionConfiguration\napiVersion: apiserver.config.k8s.io/v1\nresources:\n{rules}"
     ));
     let kernel: Rc<dyn Kernel> = Bench::new().server.kernel.clone();
@@ -127,10 +128,12 @@ fn rules_are_found_by_resource_then_group_then_all() {
         ("services/specs/a/b", "all"),
         ("bakery.example/ovens/a/b", "all"),
     ] {
-        let sealed = vault.seal(&kernel, &format!("/registry/{key}"), Bytes::from_static(b"x"));
+        let sealed =
+            encryption.seal(&kernel, &format!("/registry/{key}"), Bytes::from_static(b"x"));
         assert!(sealed.starts_with(format!("k8s:enc:aescbc:v1:{name}:").as_bytes()), "{key}");
     }
-    let range = vault.seal(&kernel, "/registry/ranges/servicenodeports", Bytes::from_static(b"x"));
+    let range =
+        encryption.seal(&kernel, "/registry/ranges/servicenodeports", Bytes::from_static(b"x"));
     assert_eq!(range, "x", "what is no object is never encrypted");
 }
 

@@ -23,7 +23,7 @@ const SEALED: &[u8] = b"k8s:enc:";
 
 /// The encryption rules for the etcd keys under a prefix.
 #[derive(Default)]
-pub(crate) struct Vault {
+pub(crate) struct Encryption {
     /// `/registry`.
     prefix: String,
     rules: RefCell<Vec<Rule>>,
@@ -45,16 +45,16 @@ pub(crate) fn cipher_of(stored: &[u8]) -> Option<usize> {
     ends.map(|(at, _)| SEALED.len() + at + 1).nth(2)
 }
 
-impl Vault {
+impl Encryption {
     /// Parses `--encryption-provider-config`. The error is printed at startup.
-    pub(crate) fn new(prefix: &str, name: &str, text: &str) -> Result<Vault, String> {
+    pub(crate) fn new(prefix: &str, name: &str, text: &str) -> Result<Encryption, String> {
         let rules =
             RefCell::new(config::parse(name, text).map_err(|why| format!("error while {why}"))?);
-        Ok(Vault { prefix: prefix.into(), rules })
+        Ok(Encryption { prefix: prefix.into(), rules })
     }
 
     /// Switches to a reloaded configuration.
-    pub(crate) fn replace(&self, other: Vault) {
+    pub(crate) fn replace(&self, other: Encryption) {
         self.rules.replace(other.rules.take());
     }
 

@@ -3,7 +3,7 @@
 use apimachinery::{protobuf, yaml};
 use frame::kubernetes::{Letter, Piece};
 
-use crate::vault::cipher_of;
+use crate::encryption::cipher_of;
 
 /// Decodes a value as far as is possible without the encryption keys.
 pub(crate) fn open(value: &[u8]) -> Letter {

@@ -11,7 +11,7 @@ use crate::requested::Target;
 
 const TRIES: u32 = 5;
 /// The field manager that owns only the last-applied annotation.
-const KEEPER: &str = "kubectl-last-applied";
+const LAST_APPLIED_MANAGER: &str = "kubectl-last-applied";
 
 /// Returns the migrated object, or `None` if no migration was needed.
 pub(super) async fn upgrade(
@@ -78,7 +78,7 @@ async fn keep(writer: &Writer<'_>, target: &Target, object: &Value) -> Outcome<O
     let [version, kind] = ["apiVersion", "kind"].map(|field| &object[field]);
     let patch = json!({"apiVersion": version, "kind": kind, "metadata": metadata});
     let text = apimachinery::json::compact(&patch);
-    writer.managed_by(KEEPER).patch(target, Patch::Apply, &text).await.map(Some)
+    writer.managed_by(LAST_APPLIED_MANAGER).patch(target, Patch::Apply, &text).await.map(Some)
 }
 
 async fn migrate(writer: &Writer<'_>, target: &Target, object: &Value) -> Outcome<bool> {

@@ -36,7 +36,7 @@ pub(crate) enum Entry {
 /// The certificate chain that a client presented; empty if it has none.
 type Shown = Rc<[Certificate]>;
 
-pub(crate) struct Door {
+pub(crate) struct TlsListener {
     kernel: Rc<dyn Kernel>,
     /// None for a listener without TLS.
     sessions: Option<RefCell<Sessions<Shown>>>,
@@ -56,9 +56,9 @@ pub(crate) struct Material {
     pub(crate) client_ca_name: String,
 }
 
-impl Door {
+impl TlsListener {
     /// Fails if a certificate or key file is invalid.
-    pub(crate) fn new(kernel: Rc<dyn Kernel>, material: &Material) -> Result<Door, String> {
+    pub(crate) fn new(kernel: Rc<dyn Kernel>, material: &Material) -> Result<TlsListener, String> {
         let authorities = material.client_ca.as_deref().map(|pem| {
             let found = pool(pem).ok().filter(|certificates| !certificates.is_empty());
             found.ok_or_else(|| {
@@ -79,7 +79,7 @@ impl Door {
                 Some(RefCell::new(Sessions::new(config, kernel.now_us() + 1)))
             }
         };
-        Ok(Door {
+        Ok(TlsListener {
             kernel,
             sessions,
             authorities: authorities.unwrap_or_default(),

@@ -9,18 +9,18 @@ use crate::commands::create::save_config;
 use crate::context::{Context, DryRun};
 use crate::failure::Outcome;
 use crate::files::OfProcess;
-use crate::generate::{Asked, RUN, autoscale as scaler, expose as service};
+use crate::generate::{GeneratorArgs, RUN, autoscale as scaler, expose as service};
 use crate::output::Printer;
 use crate::requested::{MISSING, Target};
 
 /// Calls a generator with the command line's arguments and flags.
 async fn make<T>(
     context: &Context,
-    make: impl FnOnce(&Asked<'_>) -> Result<T, String>,
+    make: impl FnOnce(&GeneratorArgs<'_>) -> Result<T, String>,
 ) -> Outcome<T> {
     let (namespace, is_explicit) = context.namespace()?;
     let files = OfProcess(&context.process);
-    let asked = Asked {
+    let asked = GeneratorArgs {
         words: &context.words,
         dashed: &context.dashed,
         flags: &context.flags,

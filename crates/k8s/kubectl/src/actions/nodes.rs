@@ -115,7 +115,7 @@ pub(super) async fn drain(context: &Context) -> Outcome {
 
 /// The drain decision for a pod.
 #[derive(Debug, PartialEq)]
-enum Fate {
+enum DrainDecision {
     Goes,
     /// Removed, with a warning.
     GoesWith(&'static str),
@@ -141,14 +141,14 @@ async fn empty(context: &Context, node: &Target, dry_run: DryRun) -> Outcome {
     for pod in describer.list("/api/v1/pods", &terms).await? {
         let name = name(&pod);
         match fate(context, &pod, describer.now_s).await {
-            Fate::Goes => going.push(pod),
-            Fate::GoesWith(why) => {
+            DrainDecision::Goes => going.push(pod),
+            DrainDecision::GoesWith(why) => {
                 note(&mut warnings, why, name);
                 going.push(pod);
             }
-            Fate::Stays => {}
-            Fate::StaysWith(why) => note(&mut warnings, why, name),
-            Fate::Prevents(why) => note(&mut faults, &why, name),
+            DrainDecision::Stays => {}
+            DrainDecision::StaysWith(why) => note(&mut warnings, why, name),
+            DrainDecision::Prevents(why) => note(&mut faults, &why, name),
         }
     }
     let said = |notes: &[(String, Vec<String>)], prefix: &str| -> Vec<String> {
@@ -199,7 +199,7 @@ fn note(notes: &mut Vec<(String, Vec<String>)>, why: &str, pod: String) {
     }
 }
 
-async fn fate(context: &Context, pod: &Value, now_s: i64) -> Fate {
+async fn fate(context: &Context, pod: &Value, now_s: i64) -> DrainDecision {
     let flags = &context.flags;
     let (metadata, owner) = (&pod["metadata"], controller(pod));
     let has_ended =
@@ -207,7 +207,7 @@ async fn fate(context: &Context, pod: &Value, now_s: i64) -> Fate {
     let patience_s = flags.int("skip-wait-for-delete-timeout");
     let deleted_s = unix_s(&metadata["deletionTimestamp"]);
     if patience_s > 0 && deleted_s.is_some_and(|then_s| now_s - then_s > patience_s) {
-        return Fate::Stays;
+        return DrainDecision::Stays;
     }
     if let Some(owner) = owner.filter(|owner| owner["kind"] == "DaemonSet" && !has_ended) {
         let text = |value: &Value| value.as_str().unwrap_or_default().to_string();
@@ -219,33 +219,33 @@ async fn fate(context: &Context, pod: &Value, now_s: i64) -> Fate {
         };
         return match known {
             Err(failure) if failure.is("NotFound") && flags.bool("force") => {
-                Fate::GoesWith("deleting Pods of a DaemonSet that is gone")
+                DrainDecision::GoesWith("deleting Pods of a DaemonSet that is gone")
             }
-            Err(failure) => Fate::Prevents(failure.text()),
+            Err(failure) => DrainDecision::Prevents(failure.text()),
             Ok(_) if flags.bool("ignore-daemonsets") => {
-                Fate::StaysWith("ignoring DaemonSet-managed Pods")
+                DrainDecision::StaysWith("ignoring DaemonSet-managed Pods")
             }
-            Ok(_) => {
-                Fate::Prevents("DaemonSet-managed Pods (use --ignore-daemonsets to ignore)".into())
-            }
+            Ok(_) => DrainDecision::Prevents(
+                "DaemonSet-managed Pods (use --ignore-daemonsets to ignore)".into(),
+            ),
         };
     }
     if !metadata["annotations"]["kubernetes.io/config.mirror"].is_null() {
-        return Fate::Stays;
+        return DrainDecision::Stays;
     }
     let volumes = pod["spec"]["volumes"].as_array().map_or(&[][..], Vec::as_slice);
     let has_data = !has_ended && volumes.iter().any(|volume| !volume["emptyDir"].is_null());
     if has_data && !flags.bool("delete-emptydir-data") {
         let why = "Pods with local storage (use --delete-emptydir-data to override)";
-        return Fate::Prevents(why.into());
+        return DrainDecision::Prevents(why.into());
     }
     // The last filter decides the outcome.
     match (owner.is_none() && !has_ended, flags.bool("force")) {
-        (true, true) => Fate::GoesWith("deleting Pods that declare no controller"),
-        (true, false) => {
-            Fate::Prevents("Pods that declare no controller (use --force to override)".into())
-        }
-        _ => Fate::Goes,
+        (true, true) => DrainDecision::GoesWith("deleting Pods that declare no controller"),
+        (true, false) => DrainDecision::Prevents(
+            "Pods that declare no controller (use --force to override)".into(),
+        ),
+        _ => DrainDecision::Goes,
     }
 }
 

@@ -1,9 +1,9 @@
 //! Kubernetes objects, after `k8s.io/apimachinery` and `k8s.io/api`. Shared by the Kubernetes
 //! programs, and independent of etcd and the console.
 //!
-//! An object is a JSON tree ([`Value`]) with sorted keys. Its type is described in one table
-//! ([`kinds`]), which drives the storage encoding ([`protobuf`]) and patching. Left out: typed
-//! structs, conversions between versions.
+//! An object is a JSON tree ([`Value`]) with sorted keys. [`ResourceExt`] reads its fields. Its
+//! type is described in one table ([`kinds`]), which drives the storage encoding ([`protobuf`]) and
+//! patching. Left out: typed structs, conversions between versions.
 
 pub mod age;
 pub mod cron;
@@ -13,6 +13,7 @@ pub mod kinds;
 pub mod net;
 pub mod patch;
 pub mod protobuf;
+mod resource_ext;
 pub mod resources;
 pub mod selector;
 pub mod status;
@@ -20,5 +21,6 @@ pub mod strategic;
 mod uuid;
 pub mod yaml;
 
+pub use resource_ext::ResourceExt;
 pub use serde_json::Value;
 pub use uuid::uuid;

@@ -10,6 +10,8 @@ use std::sync::LazyLock;
 
 use serde_json::Value;
 
+use crate::ResourceExt;
+
 /// A built-in resource or a custom one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Resource {
@@ -68,18 +70,17 @@ impl Resource {
     /// The custom resources of a CRD, one for each served version.
     pub fn custom(definition: &Value) -> Vec<Resource> {
         let spec = &definition["spec"];
-        let text = |value: &Value| value.as_str().unwrap_or_default().to_string();
-        let list = |value: &Value| value.as_array().into_iter().flatten().map(text).collect();
+        let list = |value: &Value| value.items().iter().map(Value::string).collect();
         let names = &spec["names"];
         let (group, plural, kind) =
-            (text(&spec["group"]), text(&names["plural"]), text(&names["kind"]));
-        let versions = spec["versions"].as_array().into_iter().flatten();
+            (spec["group"].string(), names["plural"].string(), names["kind"].string());
+        let versions = spec["versions"].items().iter();
         let served = versions.filter(|version| version["served"] == true).map(|version| Resource {
             singular: match names["singular"].as_str() {
                 Some(singular) if !singular.is_empty() => singular.to_string(),
                 _ => kind.to_lowercase(),
             },
-            version: text(&version["name"]),
+            version: version["name"].string(),
             namespaced: spec["scope"] == "Namespaced",
             short_names: list(&names["shortNames"]),
             categories: list(&names["categories"]),

@@ -13,6 +13,8 @@ use std::fmt;
 
 use serde_json::Value;
 
+use crate::ResourceExt;
+
 /// Requirements that labels must meet, all of them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Selector {
@@ -53,14 +55,13 @@ impl Selector {
         if object.is_null() {
             return Ok(Selector { requirements: None });
         }
-        let text = |value: &Value| value.as_str().unwrap_or_default().to_string();
         let mut requirements = Vec::new();
         for (key, value) in object["matchLabels"].as_object().into_iter().flatten() {
-            let values = BTreeSet::from([text(value)]);
+            let values = BTreeSet::from([value.string()]);
             requirements.push(Requirement::new(key, Operator::Equals, values)?);
         }
-        for expression in object["matchExpressions"].as_array().into_iter().flatten() {
-            let operator = match text(&expression["operator"]).as_str() {
+        for expression in object["matchExpressions"].items() {
+            let operator = match expression["operator"].text() {
                 "In" => Operator::In,
                 "NotIn" => Operator::NotIn,
                 "Exists" => Operator::Exists,
@@ -70,8 +71,8 @@ impl Selector {
                     return Err(format!("{other} is not a valid label selector operator"));
                 }
             };
-            let values = expression["values"].as_array().into_iter().flatten().map(text).collect();
-            requirements.push(Requirement::new(&text(&expression["key"]), operator, values)?);
+            let values = expression["values"].items().iter().map(Value::string).collect();
+            requirements.push(Requirement::new(expression["key"].text(), operator, values)?);
         }
         Ok(Selector::new(requirements))
     }
@@ -217,8 +218,7 @@ mod tests {
                     .map(|own| (own.to_string(), labels.each_ref().map(|of| own.matches(of))))
             } else if let Some(text) = row["fields"].as_str() {
                 fields::Selector::parse(text).map(|own| {
-                    let field =
-                        |of: &Value, name: &str| of[name].as_str().unwrap_or_default().to_string();
+                    let field = |of: &Value, name: &str| of[name].string();
                     (
                         own.to_string(),
                         labels.each_ref().map(|of| own.matches(|name| field(of, name))),

@@ -2,6 +2,8 @@
 
 use serde_json::{Value, json};
 
+use crate::ResourceExt;
+
 /// A failure response.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Status {
@@ -38,7 +40,7 @@ impl Status {
 
     /// Parses a response body, if it is a failure status.
     pub fn from_json(value: &Value) -> Option<Status> {
-        let text = |name: &str| value[name].as_str().unwrap_or_default().to_string();
+        let text = |name: &str| value[name].string();
         if value["kind"] != "Status" || value["status"] != "Failure" {
             return None;
         }

@@ -1,8 +1,8 @@
 //! Response bodies, with fields in the order of Go's structs, and the standard errors
 //! (`apimachinery/pkg/api/errors`).
 
-use apimachinery::Value;
 use apimachinery::status::Status;
+use apimachinery::{ResourceExt, Value};
 use golang::json::{Object, array};
 use proto::http::{Header, Response};
 use serde_json::json;
@@ -159,20 +159,19 @@ pub(crate) fn method_not_allowed() -> Status {
 
 /// The text of a status, with its fields as the struct has them.
 pub(crate) fn status_text(status: &Status) -> String {
-    let text = |value: &Value, name: &str| value[name].as_str().unwrap_or_default().to_string();
     let details = status.details.as_ref().map(|details| {
-        let causes = details["causes"].as_array().into_iter().flatten().map(|cause| {
+        let causes = details["causes"].items().iter().map(|cause| {
             Object::new()
-                .string_or_none("reason", &text(cause, "reason"))
-                .string_or_none("message", &text(cause, "message"))
-                .string_or_none("field", &text(cause, "field"))
+                .string_or_none("reason", cause["reason"].text())
+                .string_or_none("message", cause["message"].text())
+                .string_or_none("field", cause["field"].text())
                 .end()
         });
         Object::new()
-            .string_or_none("name", &text(details, "name"))
-            .string_or_none("group", &text(details, "group"))
-            .string_or_none("kind", &text(details, "kind"))
-            .string_or_none("uid", &text(details, "uid"))
+            .string_or_none("name", details["name"].text())
+            .string_or_none("group", details["group"].text())
+            .string_or_none("kind", details["kind"].text())
+            .string_or_none("uid", details["uid"].text())
             .array_or_none("causes", causes.collect())
             .end()
     });

@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use golang::quote::quote;
 use serde_json::json;
 
@@ -71,7 +71,7 @@ pub(crate) const VERSIONS: &str = "versions";
 pub(crate) fn versions(definition: &Value) -> String {
     let served = of_versions(definition).iter().filter(|version| version["served"] == true);
     let label = |version: &Value| {
-        let name = version["name"].as_str().unwrap_or_default();
+        let name = version["name"].text();
         if version["storage"] == true { format!("{name}(storage)") } else { name.into() }
     };
     let mut labels: Vec<String> = served.map(label).collect();
@@ -80,7 +80,7 @@ pub(crate) fn versions(definition: &Value) -> String {
 }
 
 fn of_versions(definition: &Value) -> &[Value] {
-    definition["spec"]["versions"].as_array().map_or(&[], Vec::as_slice)
+    definition["spec"]["versions"].items()
 }
 
 /// Sets the initial status of a new CRD.
@@ -113,9 +113,8 @@ pub(crate) fn fill(definition: &mut Value) {
 /// Validates a CRD.
 pub(crate) fn check(definition: &Value) -> Vec<Cause> {
     let (spec, mut causes) = (&definition["spec"], Vec::new());
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_string();
-    let (plural, group) = (text(&spec["names"]["plural"]), text(&spec["group"]));
-    let name = meta::text(definition, "name");
+    let (plural, group) = (spec["names"]["plural"].string(), spec["group"].string());
+    let name = definition.name();
     if name != format!("{plural}.{group}") {
         let why = "must be spec.names.plural+\".\"+spec.group";
         causes.push(Cause::invalid("metadata.name", &quote(name.as_bytes()), why));
@@ -126,11 +125,11 @@ pub(crate) fn check(definition: &Value) -> Vec<Cause> {
         ("spec.names.plural", &spec["names"]["plural"]),
         ("spec.names.kind", &spec["names"]["kind"]),
     ] {
-        if text(value).is_empty() {
+        if value.text().is_empty() {
             causes.push(Cause::required(field, ""));
         }
     }
-    let scope = text(&spec["scope"]);
+    let scope = spec["scope"].string();
     if !["", "Namespaced", "Cluster"].contains(&scope.as_str()) {
         let known = ["\"Cluster\"", "\"Namespaced\""].map(String::from);
         causes.push(Cause::unsupported("spec.scope", &quote(scope.as_bytes()), &known));
@@ -172,7 +171,7 @@ fn set_condition(definition: &mut Value, condition: Value) {
 }
 
 fn has_condition(definition: &Value, kind: &str) -> bool {
-    let all = definition["status"]["conditions"].as_array().into_iter().flatten();
+    let all = definition["status"]["conditions"].items().iter();
     all.clone().any(|there| there["type"] == kind && there["status"] == "True")
 }
 
@@ -199,28 +198,26 @@ pub(crate) fn end(definition: &mut Value, now: &str) {
 /// The resources of a CRD, one per served version. They share a cache.
 fn resources(prefix: &str, definition: &Value) -> Vec<Resource> {
     let spec = &definition["spec"];
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_string();
-    let texts =
-        |value: &Value| value.as_array().into_iter().flatten().map(text).collect::<Vec<_>>();
-    let (group, names) = (text(&spec["group"]), &spec["names"]);
-    let dir = format!("/{group}/{}", text(&names["plural"]));
+    let texts = |value: &Value| value.items().iter().map(Value::string).collect::<Vec<_>>();
+    let (group, names) = (spec["group"].string(), &spec["names"]);
+    let dir = format!("/{group}/{}", names["plural"].string());
     let cache = Rc::new(Cache::new(format!("{prefix}{dir}/"), Form::Custom));
     let served = of_versions(definition).iter().filter(|version| version["served"] == true);
     served
         .map(|version| {
             let (sub, schema) = (&version["subresources"], &version["schema"]["openAPIV3Schema"]);
-            let fields = version["selectableFields"].as_array().into_iter().flatten();
+            let fields = version["selectableFields"].items().iter();
             let selectable =
-                fields.map(|field| text(&field["jsonPath"]).trim_start_matches('.').into());
+                fields.map(|field| field["jsonPath"].string().trim_start_matches('.').into());
             Resource {
                 named: Named {
                     group: group.clone(),
-                    plural: text(&names["plural"]),
-                    kind: text(&names["kind"]),
+                    plural: names["plural"].string(),
+                    kind: names["kind"].string(),
                 },
-                version: text(&version["name"]),
-                singular: text(&names["singular"]),
-                list_kind: text(&names["listKind"]),
+                version: version["name"].string(),
+                singular: names["singular"].string(),
+                list_kind: names["listKind"].string(),
                 short_names: texts(&names["shortNames"]),
                 categories: texts(&names["categories"]),
                 is_namespaced: spec["scope"] == "Namespaced",
@@ -228,35 +225,34 @@ fn resources(prefix: &str, definition: &Value) -> Vec<Resource> {
                 columns: columns(version),
                 has_status: !sub["status"].is_null(),
                 scale: (!sub["scale"].is_null()).then(|| ScalePaths {
-                    wanted: text(&sub["scale"]["specReplicasPath"]),
-                    present: text(&sub["scale"]["statusReplicasPath"]),
+                    wanted: sub["scale"]["specReplicasPath"].string(),
+                    present: sub["scale"]["statusReplicasPath"].string(),
                     selector: sub["scale"]["labelSelectorPath"].as_str().map(String::from),
                 }),
                 selectable: selectable.collect(),
                 schema: schema.clone(),
                 cache: cache.clone(),
                 form: Form::Custom,
-                generation: definition["metadata"]["generation"].as_i64().unwrap_or(0),
+                generation: definition["metadata"]["generation"].int(),
             }
         })
         .collect()
 }
 
 fn columns(version: &Value) -> Vec<Column> {
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_string();
     let own = version["additionalPrinterColumns"].as_array();
     let column = |column: &Value| {
-        let path = text(&column["jsonPath"]);
-        let description = match text(&column["description"]) {
+        let path = column["jsonPath"].string();
+        let description = match column["description"].string() {
             none if none.is_empty() => {
                 format!("Custom resource definition column (in JSONPath format): {path}")
             }
             description => description,
         };
         Column {
-            name: text(&column["name"]),
-            kind: text(&column["type"]),
-            priority: column["priority"].as_i64().unwrap_or(0),
+            name: column["name"].string(),
+            kind: column["type"].string(),
+            priority: column["priority"].int(),
             path,
             description,
         }
@@ -284,7 +280,7 @@ pub(crate) async fn control(server: Rc<Server>) {
         let there: BTreeSet<String> = all
             .iter()
             .filter_map(|stored| stored.object.as_ref().ok())
-            .map(|it| meta::text(it, "name").to_string())
+            .map(|it| it.name().to_string())
             .collect();
         for resource in server.registry.all() {
             let name = resource.named.qualified();
@@ -307,7 +303,7 @@ pub(crate) async fn control(server: Rc<Server>) {
 /// Performs the next reconcile step for a CRD. Failures are retried on the next change.
 async fn reconcile(server: &Rc<Server>, own: &Resource, definition: &Value) {
     let now = meta::now(&server.kernel);
-    let name = meta::text(definition, "name");
+    let name = definition.name();
     let place = ObjectRef { server, resource: own, namespace: None, name, subresource: "" };
     if !definition["metadata"]["deletionTimestamp"].is_null() {
         return clean_up(server, &place, definition).await;
@@ -346,10 +342,9 @@ fn establish(definition: &mut Value, now: &str) {
 }
 
 fn install(server: &Rc<Server>, definition: &Value) {
-    let generation = definition["metadata"]["generation"].as_i64().unwrap_or(0);
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_string();
+    let generation = definition["metadata"]["generation"].int();
     let (group, plural) =
-        (text(&definition["spec"]["group"]), text(&definition["spec"]["names"]["plural"]));
+        (definition["spec"]["group"].string(), definition["spec"]["names"]["plural"].string());
     let there = server.registry.versions(&group, &plural);
     if there.iter().any(|resource| resource.generation == generation) {
         return;
@@ -364,13 +359,12 @@ fn install(server: &Rc<Server>, definition: &Value) {
 
 /// Deletes all objects of a resource, then removes the CRD's finalizer.
 async fn clean_up(server: &Rc<Server>, place: &ObjectRef<'_>, definition: &Value) {
-    let finalizers = definition["metadata"]["finalizers"].as_array().cloned().unwrap_or_default();
+    let finalizers = definition["metadata"]["finalizers"].items().to_vec();
     if !finalizers.iter().any(|it| it == CLEANUP) {
         return;
     }
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_string();
     let (group, plural) =
-        (text(&definition["spec"]["group"]), text(&definition["spec"]["names"]["plural"]));
+        (definition["spec"]["group"].string(), definition["spec"]["names"]["plural"].string());
     if let Some(resource) = server.registry.versions(&group, &plural).first() {
         if resource.cache.catch_up(&server.etcd).await.is_err() {
             return;
@@ -384,9 +378,8 @@ async fn clean_up(server: &Rc<Server>, place: &ObjectRef<'_>, definition: &Value
     let done = place.change(false, |before| {
         let mut next = before.clone();
         let left: Vec<Value> = before["metadata"]["finalizers"]
-            .as_array()
-            .into_iter()
-            .flatten()
+            .items()
+            .iter()
             .filter(|it| *it != CLEANUP)
             .cloned()
             .collect();

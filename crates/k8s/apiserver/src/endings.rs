@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use posix::Kernel;
 
 use crate::meta;
@@ -39,7 +39,7 @@ pub(crate) fn begin(object: &Value, options: &Value, kernel: &Rc<dyn Kernel>) ->
         Some("Pod") => {
             let own = object["spec"]["terminationGracePeriodSeconds"].as_u64().unwrap_or(GRACE_S);
             let grace_s = options["gracePeriodSeconds"].as_u64().unwrap_or(own);
-            let has_node = !object["spec"]["nodeName"].as_str().unwrap_or_default().is_empty();
+            let has_node = !object["spec"]["nodeName"].text().is_empty();
             let has_ended =
                 ["Succeeded", "Failed"].iter().any(|phase| object["status"]["phase"] == *phase);
             if grace_s == 0 || !has_node || has_ended {

@@ -7,9 +7,9 @@
 
 use std::collections::BTreeMap;
 
-use apimachinery::Value;
 use apimachinery::kinds::{self, Kind, Type, typed};
 use apimachinery::status::Status;
+use apimachinery::{ResourceExt, Value};
 use serde_json::{Map, json};
 
 use crate::owners;
@@ -198,12 +198,12 @@ impl Manager {
     fn is_of(&self, entry: &Value, operation: &str) -> bool {
         entry["manager"] == self.name
             && entry["operation"] == operation
-            && entry["subresource"].as_str().unwrap_or_default() == self.subresource
+            && entry["subresource"].text() == self.subresource
     }
 }
 
 fn entries(object: &Value) -> Vec<Value> {
-    object["metadata"]["managedFields"].as_array().cloned().unwrap_or_default()
+    object["metadata"]["managedFields"].items().to_vec()
 }
 
 /// Updates `managedFields` for a write that replaces `old` with `new`.
@@ -267,8 +267,7 @@ fn without(entries: Vec<Value>, sets: [&Set; 2]) -> Vec<Value> {
 }
 
 fn keep(object: &mut Value, mut entries: Vec<Value>) {
-    let text = |entry: &Value, name: &str| entry[name].as_str().unwrap_or_default().to_string();
-    entries.sort_by_key(|entry| ["operation", "time", "manager"].map(|name| text(entry, name)));
+    entries.sort_by_key(|entry| ["operation", "time", "manager"].map(|name| entry[name].string()));
     if entries.is_empty() {
         if let Some(meta) = object["metadata"].as_object_mut() {
             meta.remove("managedFields");
@@ -330,10 +329,10 @@ fn conflicts(others: &[Value], differing: &Set) -> Result<(), Status> {
         if paths.is_empty() {
             continue;
         }
-        let manager = entry["manager"].as_str().unwrap_or_default();
+        let manager = entry["manager"].text();
         let using = match entry["operation"].as_str() {
             Some("Update") => {
-                format!(" using {}", entry["apiVersion"].as_str().unwrap_or_default())
+                format!(" using {}", entry["apiVersion"].text())
             }
             _ => String::new(),
         };

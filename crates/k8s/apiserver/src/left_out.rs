@@ -5,8 +5,8 @@
 //! object that no controller here acts on is stored in etcd as usual, and the client gets a
 //! warning.
 
-use apimachinery::Value;
 use apimachinery::status::Status;
+use apimachinery::{ResourceExt, Value};
 
 use crate::registry::Resource;
 
@@ -98,9 +98,8 @@ pub(crate) fn warnings(resource: &Resource, object: &Value) -> Vec<String> {
         let set = POD_FIELDS.iter().filter(|(path, _)| spec.pointer(path).is_some());
         lacking.extend(set.map(|(_, what)| *what));
     }
-    let restricts = |label: &&str| {
-        object["metadata"]["labels"][label].as_str().is_some_and(|level| level != "privileged")
-    };
+    let restricts =
+        |label: &&str| object.labels()[label].as_str().is_some_and(|level| level != "privileged");
     let labels = ["pod-security.kubernetes.io/enforce", "pod-security.kubernetes.io/warn"];
     if named.kind == "Namespace" && labels.iter().any(restricts) {
         lacking.push("pod security admission");

@@ -3,9 +3,9 @@
 
 use std::rc::Rc;
 
-use apimachinery::Value;
 use apimachinery::selector::{Selector, fields};
 use apimachinery::status::Status;
+use apimachinery::{ResourceExt, Value};
 use bytes::Bytes;
 use proto::base64::{decode_padded, encode_padded};
 use proto::etcdserverpb::RangeRequest;
@@ -59,7 +59,7 @@ impl Selectors {
             Value::String(text) => text.clone(),
             value => value.to_string(),
         };
-        self.labels.matches(&object["metadata"]["labels"]) && self.fields.matches(field)
+        self.labels.matches(object.labels()) && self.fields.matches(field)
     }
 
     fn are_empty(&self) -> bool {
@@ -90,7 +90,7 @@ impl Token {
         }
         let start = token["start"].as_str().filter(|start| !start.is_empty());
         let start = start.ok_or_else(|| wrong("encoded start key is missing or not valid"))?;
-        Ok(Token { revision: token["rv"].as_i64().unwrap_or(0), start: start.into() })
+        Ok(Token { revision: token["rv"].int(), start: start.into() })
     }
 
     fn text(&self) -> String {

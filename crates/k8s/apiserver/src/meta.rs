@@ -3,8 +3,8 @@
 
 use std::rc::Rc;
 
-use apimachinery::Value;
 use apimachinery::selector::names;
+use apimachinery::{ResourceExt, Value};
 use golang::quote::quote;
 use golang::time::iso8601_ms;
 use posix::Kernel;
@@ -22,10 +22,6 @@ pub(crate) fn of(object: &mut Value) -> &mut Map<String, Value> {
         object["metadata"] = json!({});
     }
     object["metadata"].as_object_mut().expect("it was made an object just now")
-}
-
-pub(crate) fn text<'v>(object: &'v Value, field: &str) -> &'v str {
-    object["metadata"][field].as_str().unwrap_or_default()
 }
 
 /// Now, to the second.
@@ -53,7 +49,7 @@ pub(crate) fn ending(kernel: &Rc<dyn Kernel>) -> String {
 /// Validates the name, labels and annotations.
 pub(crate) fn check(object: &Value) -> Vec<Cause> {
     let mut causes = Vec::new();
-    let name = text(object, "name");
+    let name = object.name();
     if name.is_empty() {
         causes.push(Cause::required("metadata.name", "name or generateName is required"));
     } else {
@@ -63,7 +59,7 @@ pub(crate) fn check(object: &Value) -> Vec<Cause> {
     let wrong =
         |field: &str, text: &str, why: String| Cause::invalid(field, &quote(text.as_bytes()), &why);
     for (name, value) in object["metadata"]["labels"].as_object().into_iter().flatten() {
-        let value = value.as_str().unwrap_or_default();
+        let value = value.text();
         let field = "metadata.labels";
         causes.extend(names::label_key(name).into_iter().map(|why| wrong(field, name, why)));
         causes.extend(names::label_value(value).into_iter().map(|why| wrong(field, value, why)));

@@ -5,8 +5,8 @@
 
 use std::rc::Rc;
 
-use apimachinery::Value;
 use apimachinery::status::Status;
+use apimachinery::{ResourceExt, Value};
 use bytes::Bytes;
 use posix::{CallResult, Caller};
 use prost::Message;
@@ -44,7 +44,7 @@ async fn place(
     let namespace = target.namespace.as_deref();
     let pod = object("pods", namespace, name).await?;
     let names = |field: &str| -> Vec<String> {
-        let all = pod["spec"][field].as_array().into_iter().flatten();
+        let all = pod["spec"][field].items().iter();
         all.filter_map(|it| it["name"].as_str()).map(String::from).collect()
     };
     let (main, starting) = (names("containers"), names("initContainers"));
@@ -73,7 +73,7 @@ async fn place(
     };
     let node = object("nodes", None, node_name).await?;
     let status = &node["status"];
-    let addresses = status["addresses"].as_array().into_iter().flatten();
+    let addresses = status["addresses"].items().iter();
     let address = addresses
         .clone()
         .find(|it| it["type"] == "InternalIP")

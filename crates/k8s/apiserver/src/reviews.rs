@@ -5,8 +5,8 @@
 
 use std::rc::Rc;
 
-use apimachinery::Value;
 use apimachinery::json::compact;
+use apimachinery::{ResourceExt, Value};
 use proto::http::Response;
 use serde_json::json;
 
@@ -50,7 +50,6 @@ async fn access(server: &Rc<Server>, request: &Request, of_self: bool) -> Outcom
     let kind = if of_self { "SelfSubjectAccessReview" } else { "SubjectAccessReview" };
     let mut review = request.json_as(kind)?;
     let spec = &review["spec"];
-    let text = |value: &Value, name: &str| value[name].as_str().unwrap_or_default().to_string();
     let some = |text: String| Some(text).filter(|text| !text.is_empty());
     let (of_objects, of_paths) = (&spec["resourceAttributes"], &spec["nonResourceAttributes"]);
     if of_objects.is_null() == of_paths.is_null() {
@@ -61,24 +60,25 @@ async fn access(server: &Rc<Server>, request: &Request, of_self: bool) -> Outcom
         return Err(named.invalid("", &[cause]));
     }
     let attributes = match of_objects.is_null() {
-        true => {
-            Attributes { verb: text(of_paths, "verb"), what: What::Path(text(of_paths, "path")) }
-        }
+        true => Attributes {
+            verb: of_paths["verb"].string(),
+            what: What::Path(of_paths["path"].string()),
+        },
         false => {
             let target = Target {
-                group: text(of_objects, "group"),
-                version: text(of_objects, "version"),
-                namespace: some(text(of_objects, "namespace")),
-                plural: text(of_objects, "resource"),
-                name: some(text(of_objects, "name")),
-                subresource: some(text(of_objects, "subresource")),
+                group: of_objects["group"].string(),
+                version: of_objects["version"].string(),
+                namespace: some(of_objects["namespace"].string()),
+                plural: of_objects["resource"].string(),
+                name: some(of_objects["name"].string()),
+                subresource: some(of_objects["subresource"].string()),
             };
-            Attributes { verb: text(of_objects, "verb"), what: What::Objects(target) }
+            Attributes { verb: of_objects["verb"].string(), what: What::Objects(target) }
         }
     };
-    let groups = spec["groups"].as_array().into_iter().flatten();
+    let groups = spec["groups"].items().iter();
     let groups = groups.filter_map(|group| group.as_str().map(String::from));
-    let other = User { name: text(spec, "user"), groups: groups.collect() };
+    let other = User { name: spec["user"].string(), groups: groups.collect() };
     let user = if of_self { &request.user } else { &other };
     let status = match authz::decide(server, user, &attributes).await {
         Ok(reason) if reason.is_empty() => json!({ "allowed": true }),

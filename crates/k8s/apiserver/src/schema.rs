@@ -6,7 +6,7 @@
 
 use std::cmp::Ordering;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use golang::quote::quote;
 use regex_lite::Regex;
 
@@ -98,7 +98,7 @@ fn check_below(value: &Value, schema: &Value, path: &str, causes: &mut Vec<Cause
     if value.is_null() && nullable(schema) {
         return;
     }
-    let wanted = schema["type"].as_str().unwrap_or_default();
+    let wanted = schema["type"].text();
     let is_either = schema["x-kubernetes-int-or-string"] == true;
     if !is_either && !has_type(value, wanted) {
         // A type error shows the value's type instead of the value.
@@ -125,8 +125,8 @@ fn check_below(value: &Value, schema: &Value, path: &str, causes: &mut Vec<Cause
         }
         Value::Object(fields) => {
             check_count(fields.len(), schema, path, ["minProperties", "maxProperties"], causes);
-            for name in schema["required"].as_array().into_iter().flatten() {
-                let name = name.as_str().unwrap_or_default();
+            for name in schema["required"].items() {
+                let name = name.text();
                 if !fields.contains_key(name) {
                     causes.push(Cause::required(&child(path, name), ""));
                 }

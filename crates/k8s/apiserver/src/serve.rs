@@ -4,10 +4,10 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use apimachinery::Value;
 use apimachinery::json::compact;
 use apimachinery::resources::builtin;
 use apimachinery::status::Status;
+use apimachinery::{ResourceExt, Value};
 use bytes::Bytes;
 use executor::TaskId;
 use golang::json::{Object, array, string};
@@ -334,7 +334,7 @@ async fn late(server: &Server, request: &Request, wanted: u64, meta: &Value) -> 
     let asked = request.query("timeout").and_then(|text| golang::duration::parse_ns(text).ok());
     let patience_us = asked.and_then(|ns| u64::try_from(ns / 1_000).ok()).unwrap_or(u64::MAX);
     server.kernel.sleep_us(patience_us.min(REVISION_WAIT_US)).await;
-    let now = meta["resourceVersion"].as_str().unwrap_or_default();
+    let now = meta["resourceVersion"].text();
     let text = format!("Too large resource version: {wanted}, current: {now}");
     if patience_us >= REVISION_WAIT_US {
         return Err(Status::new(504, "Timeout", text));
@@ -392,7 +392,7 @@ fn scale_text(scale: &Value) -> String {
     }
     let status = Object::new()
         .raw("replicas", &scale["status"]["replicas"])
-        .string_or_none("selector", scale["status"]["selector"].as_str().unwrap_or_default());
+        .string_or_none("selector", scale["status"]["selector"].text());
     Object::new()
         .string("kind", "Scale")
         .string("apiVersion", "autoscaling/v1")

@@ -10,7 +10,7 @@ use apimachinery::json::compact;
 use apimachinery::kinds;
 use apimachinery::resources::{Resource, builtin, of_kind};
 use apimachinery::selector::{Selector, fields};
-use apimachinery::{Value, patch, strategic};
+use apimachinery::{ResourceExt, Value, patch, strategic};
 use posix::{Caller, Process, ToolResult};
 use prost::Message;
 use proto::http::{self, Response};
@@ -78,7 +78,7 @@ impl World {
         }
         if request.path == "/world" {
             let list = request.json().unwrap_or_default();
-            for object in list["items"].as_array().into_iter().flatten() {
+            for object in list["items"].items() {
                 self.put(object.clone());
             }
             return text_body(200, "");
@@ -103,13 +103,12 @@ impl World {
 
     /// Stores an object under its URL path.
     fn put(&self, mut object: Value) -> Value {
-        let text = |value: &Value| value.as_str().unwrap_or_default().to_string();
-        let resource = of_kind(&text(&object["apiVersion"]), &text(&object["kind"]));
+        let resource = of_kind(object["apiVersion"].text(), object["kind"].text());
         let Some(resource) = resource else { return object };
         self.revision.set(self.revision.get() + 1);
         object["metadata"]["resourceVersion"] = self.revision.get().to_string().into();
         let meta = &object["metadata"];
-        let path = resource.path(&text(&meta["namespace"]), &text(&meta["name"]));
+        let path = resource.path(meta["namespace"].text(), meta["name"].text());
         self.objects.borrow_mut().insert(path, object.clone());
         object
     }
@@ -168,7 +167,7 @@ impl World {
             object["kind"] == resource.kind.as_str()
                 && object["apiVersion"] == resource.api_version().as_str()
                 && (namespace.is_empty() || object["metadata"]["namespace"] == namespace)
-                && labels.matches(&object["metadata"]["labels"])
+                && labels.matches(object.labels())
                 && fields.matches(field)
         };
         let objects = self.objects.borrow();

@@ -6,14 +6,13 @@
 
 use std::rc::Rc;
 
-use apimachinery::Value;
 use apimachinery::status::Status;
+use apimachinery::{ResourceExt, Value};
 use pki::{PrivateKey, jwt};
 use serde_json::json;
 
 use crate::answer::{Cause, Outcome};
 use crate::authz::User;
-use crate::meta::text;
 use crate::objects::ObjectRef;
 use crate::request::Request;
 use crate::serve::Server;
@@ -55,10 +54,10 @@ pub(crate) async fn issue(place: &ObjectRef<'_>, request: &Request) -> Outcome<V
         return Err(place.resource.named.invalid(place.name, &[cause]));
     }
     let now_s = server.kernel.wall_us() / 1_000_000;
-    let (namespace, name) = (text(&account, "namespace"), text(&account, "name"));
+    let (namespace, name) = (account.namespace(), account.name());
     let mut own = json!({
         "namespace": namespace,
-        "serviceaccount": { "name": name, "uid": text(&account, "uid") },
+        "serviceaccount": { "name": name, "uid": account.uid() },
     });
     let bound = &attributes["spec"]["boundObjectRef"];
     if bound["kind"] == "Pod" {
@@ -94,9 +93,9 @@ pub(crate) async fn owner(server: &Rc<Server>, token: &str) -> Result<User, &'st
         return Err("[invalid bearer token, service account token has expired]");
     }
     let own = &claims["kubernetes.io"];
-    let namespace = own["namespace"].as_str().unwrap_or_default();
+    let namespace = own["namespace"].text();
     let account = &own["serviceaccount"];
-    let name = account["name"].as_str().unwrap_or_default();
+    let name = account["name"].text();
     let resource =
         server.registry.get("", "v1", "serviceaccounts").ok_or("invalid bearer token")?;
     server.follow(&resource);
@@ -109,7 +108,7 @@ pub(crate) async fn owner(server: &Rc<Server>, token: &str) -> Result<User, &'st
     };
     let found: Result<Value, Status> = place.get().await;
     match found {
-        Ok(found) if account["uid"] == text(&found, "uid") => {
+        Ok(found) if account["uid"] == found.uid() => {
             let groups =
                 ["system:serviceaccounts".into(), format!("system:serviceaccounts:{namespace}")];
             Ok(User::known(&format!("system:serviceaccount:{namespace}:{name}"), groups))

@@ -6,13 +6,12 @@
 mod correlator;
 mod queue;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
 pub(crate) use queue::Queue;
 
 use crate::api::Api;
-use crate::store::meta;
 
 /// Reasons of warnings that do not begin with `Failed`.
 const WARNINGS: [&str; 6] = [
@@ -98,7 +97,7 @@ impl<'a> Event<'a> {
     fn common(&self, api: &Api, version: &str) -> Value {
         let nanos = api.kernel.wall_us() * 1_000 + api.kernel.random_u64() % 1_000;
         let nanos = api.events.moment(nanos);
-        let namespace = match meta(self.about, "namespace") {
+        let namespace = match self.about.namespace() {
             "" => "default",
             namespace => namespace,
         };
@@ -110,7 +109,7 @@ impl<'a> Event<'a> {
             "apiVersion": version,
             "kind": "Event",
             "metadata": {
-                "name": format!("{}.{nanos:x}", meta(self.about, "name")), "namespace": namespace,
+                "name": format!("{}.{nanos:x}", self.about.name()), "namespace": namespace,
             },
             "reason": self.reason,
             "type": if is_warning { "Warning" } else { "Normal" },
@@ -122,10 +121,10 @@ impl<'a> Event<'a> {
         let mut object = json!({
             "apiVersion": about["apiVersion"],
             "kind": about["kind"],
-            "name": meta(about, "name"),
+            "name": about.name(),
             "namespace": about["metadata"]["namespace"],
-            "resourceVersion": meta(about, "resourceVersion"),
-            "uid": meta(about, "uid"),
+            "resourceVersion": about.meta_text("resourceVersion"),
+            "uid": about.uid(),
         });
         if !self.field.is_empty() {
             object["fieldPath"] = self.field.into();

@@ -19,4 +19,4 @@ pub use events::{Event, record, stamp};
 pub use health::Health;
 pub use kubeconfig::Config;
 pub use program::{Flags, Followed, Running, ready, within};
-pub use store::{Store, meta};
+pub use store::Store;

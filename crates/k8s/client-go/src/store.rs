@@ -7,8 +7,8 @@ use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use apimachinery::Value;
 use apimachinery::resources::{Resource, of_kind};
+use apimachinery::{ResourceExt, Value};
 use posix::{Bell, CallResult};
 use prost::Message;
 use proto::http::Response;
@@ -37,17 +37,12 @@ pub struct Store {
     bell: Rc<Bell>,
 }
 
-/// A string field of an object's metadata.
-pub fn meta<'v>(object: &'v Value, field: &str) -> &'v str {
-    object["metadata"][field].as_str().unwrap_or_default()
-}
-
 fn revision(object: &Value) -> u64 {
-    meta(object, "resourceVersion").parse().unwrap_or(0)
+    object.meta_text("resourceVersion").parse().unwrap_or(0)
 }
 
 fn key(object: &Value) -> (String, String) {
-    (meta(object, "namespace").into(), meta(object, "name").into())
+    (object.namespace().into(), object.name().into())
 }
 
 impl Store {
@@ -102,7 +97,7 @@ impl Store {
 
     /// The path of an object in the API.
     pub fn path(&self, object: &Value) -> String {
-        self.resource.path(meta(object, "namespace"), meta(object, "name"))
+        self.resource.path(object.namespace(), object.name())
     }
 
     /// Caches an object, unless a newer version or its deletion is already known.
@@ -112,7 +107,7 @@ impl Store {
             object["apiVersion"] = self.resource.api_version().into();
             object["kind"] = self.resource.kind.as_str().into();
         }
-        if self.gone.borrow().contains_key(meta(&object, "uid")) {
+        if self.gone.borrow().contains_key(object.uid()) {
             return;
         }
         let mut objects = self.objects.borrow_mut();
@@ -126,10 +121,9 @@ impl Store {
     }
 
     pub fn forget(&self, object: &Value) {
-        self.gone.borrow_mut().insert(meta(object, "uid").into(), self.lists.get());
+        self.gone.borrow_mut().insert(object.uid().into(), self.lists.get());
         let mut objects = self.objects.borrow_mut();
-        if objects.get(&key(object)).is_some_and(|known| meta(known, "uid") == meta(object, "uid"))
-        {
+        if objects.get(&key(object)).is_some_and(|known| known.uid() == object.uid()) {
             objects.remove(&key(object));
             drop(objects);
             self.tell_change();
@@ -137,7 +131,7 @@ impl Store {
     }
 
     pub async fn create(&self, api: &Api, object: &Value) -> bool {
-        let path = self.resource.path(meta(object, "namespace"), "");
+        let path = self.resource.path(object.namespace(), "");
         let made = api.create(&path, object).await;
         made.is_ok_and(|object| {
             self.keep(object);

@@ -4,8 +4,8 @@
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
-use apimachinery::Value;
-use client_go::{Api, meta};
+use apimachinery::{ResourceExt, Value};
+use client_go::Api;
 use golang::klog;
 use posix::Process;
 
@@ -61,7 +61,7 @@ impl Attempts {
         work: impl Future<Output = Result<(), String>>,
     ) {
         // An object that has not been created yet has no UID.
-        let [uid, name] = ["uid", "name"].map(|field| meta(object, field));
+        let [uid, name] = ["uid", "name"].map(|field| object.meta_text(field));
         let key = (by, if uid.is_empty() { name } else { uid }.to_string());
         let known = self.failed.borrow().get(&key).copied();
         if known.is_some_and(|it| api.kernel.now_us() < it.until_us) {
@@ -88,7 +88,7 @@ impl Attempts {
     }
 
     async fn say(&self, by: &str, object: &Value, why: &str) {
-        let name = match (meta(object, "namespace"), meta(object, "name")) {
+        let name = match (object.namespace(), object.name()) {
             ("", name) => name.to_string(),
             (namespace, name) => format!("{namespace}/{name}"),
         };

@@ -5,8 +5,8 @@
 
 use std::rc::Rc;
 
-use apimachinery::Value;
-use client_go::{Api, meta, stamp};
+use apimachinery::{ResourceExt, Value};
+use client_go::{Api, stamp};
 use pki::extension::{CLIENT_AUTH, Content, DIGITAL_SIGNATURE, Extension};
 use pki::{Certificate, Digest, PrivateKey, Request, Template, pem};
 use serde_json::json;
@@ -44,7 +44,7 @@ impl Authority {
 }
 
 fn has(request: &Value, condition: &str) -> bool {
-    let conditions = request["status"]["conditions"].as_array().into_iter().flatten();
+    let conditions = request["status"]["conditions"].items().iter();
     conditions.clone().any(|it| it["type"] == condition)
 }
 
@@ -61,7 +61,7 @@ async fn decide(api: &Api, stores: &Stores, request: &Rc<Value>, authority: Opti
     if !is_decided && is_of_a_node(request) {
         approve(api, stores, request).await;
     }
-    let known = stores.requests.get("", meta(request, "name"));
+    let known = stores.requests.get("", request.name());
     let request = known.unwrap_or_else(|| request.clone());
     if has(&request, "Approved")
         && request["status"]["certificate"].is_null()
@@ -86,7 +86,7 @@ fn is_of_a_node(request: &Value) -> bool {
     else {
         return false;
     };
-    let groups = spec["groups"].as_array().into_iter().flatten();
+    let groups = spec["groups"].items().iter();
     let joins = groups.clone().any(|group| MAY_JOIN.iter().any(|own| group == own));
     let name = wanted.last("CN");
     name.starts_with("system:node:")
@@ -109,7 +109,7 @@ async fn approve(api: &Api, stores: &Stores, request: &Value) {
 }
 
 async fn sign(api: &Api, stores: &Stores, request: &Value, authority: &Authority) {
-    let signer = request["spec"]["signerName"].as_str().unwrap_or_default();
+    let signer = request["spec"]["signerName"].text();
     let Some(wanted) = parsed(request).filter(|_| [OF_NODES, OF_CLIENTS].contains(&signer)) else {
         return;
     };

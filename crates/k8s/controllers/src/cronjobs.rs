@@ -5,10 +5,10 @@
 
 use std::rc::Rc;
 
-use apimachinery::Value;
 use apimachinery::age::parse_time;
 use apimachinery::cron::Schedule;
-use client_go::{Api, meta, record, stamp};
+use apimachinery::{ResourceExt, Value};
+use client_go::{Api, record, stamp};
 use serde_json::json;
 
 use crate::jobs::is_finished;
@@ -41,12 +41,12 @@ async fn look(api: &Api, stores: &Stores, cron: &Value) -> Result<(), String> {
     if !status.is_object() {
         status = json!({});
     }
-    let mut active = status["active"].as_array().cloned().unwrap_or_default();
+    let mut active = status["active"].items().to_vec();
     for job in own.iter().filter(|job| is_finished(job)) {
         if active.iter().any(|it| refers_to(it, job)) {
             let kind =
                 if job["status"]["completionTime"].is_null() { "Failed" } else { "Complete" };
-            let text = format!("Saw completed job: {}, condition: {kind}", meta(job, "name"));
+            let text = format!("Saw completed job: {}, condition: {kind}", job.name());
             record(api, cron, NAME, "SawCompletedJob", &text).await;
         }
         let at = &job["status"]["completionTime"];
@@ -63,9 +63,9 @@ async fn look(api: &Api, stores: &Stores, cron: &Value) -> Result<(), String> {
         && let Some(job) = begin(api, stores, cron, &mut active, at_s).await
     {
         active.push(json!({
-            "apiVersion": "batch/v1", "kind": "Job", "name": meta(&job, "name"),
-            "namespace": meta(&job, "namespace"), "resourceVersion": meta(&job, "resourceVersion"),
-            "uid": meta(&job, "uid"),
+            "apiVersion": "batch/v1", "kind": "Job", "name": job.name(),
+            "namespace": job.namespace(), "resourceVersion": job.meta_text("resourceVersion"),
+            "uid": job.uid(),
         }));
         status["lastScheduleTime"] = moment(at_s).into();
         stores.jobs.keep(job);
@@ -90,11 +90,11 @@ fn due(cron: &Value, status: &Value, now_s: i64) -> Result<Option<i64>, String> 
     if !["Etc/UTC", "UTC"].contains(&zone) {
         return Err(format!("timeZone {zone} is not in this lab"));
     }
-    let schedule = Schedule::parse(spec["schedule"].as_str().unwrap_or_default())?;
+    let schedule = Schedule::parse(spec["schedule"].text())?;
     if spec["suspend"] == true {
         return Ok(None);
     }
-    let last = status["lastScheduleTime"].as_str().unwrap_or(meta(cron, "creationTimestamp"));
+    let last = status["lastScheduleTime"].as_str().unwrap_or(cron.meta_text("creationTimestamp"));
     let mut since_s = parse_time(last).unwrap_or(now_s);
     if let Some(late_s) = spec["startingDeadlineSeconds"].as_i64() {
         since_s = since_s.max(now_s.saturating_sub(late_s) - 1);
@@ -123,8 +123,8 @@ async fn begin(
     }
     if policy == "Replace" {
         for reference in active.drain(..) {
-            let name = reference["name"].as_str().unwrap_or_default();
-            if let Some(job) = stores.jobs.get(meta(cron, "namespace"), name) {
+            let name = reference["name"].text();
+            if let Some(job) = stores.jobs.get(cron.namespace(), name) {
                 end(api, stores, cron, &job).await;
             }
         }
@@ -139,13 +139,13 @@ async fn begin(
             fields[field] = own.clone().into();
         }
     }
-    fields["name"] = format!("{}-{}", meta(cron, "name"), at_s / 60).into();
-    fields["namespace"] = meta(cron, "namespace").into();
+    fields["name"] = format!("{}-{}", cron.name(), at_s / 60).into();
+    fields["namespace"] = cron.namespace().into();
     fields["annotations"][SCHEDULED] = moment(at_s).into();
     fields["ownerReferences"] = owner(cron);
-    match api.create(&stores.jobs.resource.path(meta(cron, "namespace"), ""), &job).await {
+    match api.create(&stores.jobs.resource.path(cron.namespace(), ""), &job).await {
         Ok(job) => {
-            let text = format!("Created job {}", meta(&job, "name"));
+            let text = format!("Created job {}", job.name());
             record(api, cron, NAME, "SuccessfulCreate", &text).await;
             Some(job)
         }
@@ -161,7 +161,7 @@ async fn begin(
 
 async fn end(api: &Api, stores: &Stores, cron: &Value, job: &Value) {
     stores.jobs.delete(api, job, &json!({ "propagationPolicy": "Background" })).await;
-    let text = format!("Deleted job {}", meta(job, "name"));
+    let text = format!("Deleted job {}", job.name());
     record(api, cron, NAME, "SuccessfulDelete", &text).await;
 }
 

@@ -5,8 +5,8 @@
 
 use std::rc::Rc;
 
-use apimachinery::Value;
-use client_go::{Api, meta};
+use apimachinery::{ResourceExt, Value};
+use client_go::Api;
 use serde_json::json;
 
 use crate::deployments::hash;
@@ -42,7 +42,7 @@ pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
 fn node_of(pod: &Value) -> &str {
     let terms =
         &pod["spec"]["affinity"]["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"];
-    terms["nodeSelectorTerms"][0]["matchFields"][0]["values"][0].as_str().unwrap_or_default()
+    terms["nodeSelectorTerms"][0]["matchFields"][0]["values"][0].text()
 }
 
 fn pods(stores: &Stores, set: &Value) -> Vec<Rc<Value>> {
@@ -56,7 +56,7 @@ async fn place(api: &Api, stores: &Stores, set: &Value) {
     let mut there = pods(stores, set);
     let (mut wanted, mut kept) = (Vec::new(), Vec::new());
     for node in stores.nodes.all() {
-        let name = meta(&node, "name");
+        let name = node.name();
         let pod = pod(set, name, &hash);
         if keeps(&node, &pod) {
             kept.push(name.to_string());
@@ -113,7 +113,7 @@ fn pod(set: &Value, node: &str, hash: &str) -> Value {
     spec["affinity"]["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"] = json!({
         "nodeSelectorTerms": [{ "matchFields": [{ "key": "metadata.name", "operator": "In", "values": [node] }] }],
     });
-    let mut tolerations = spec["tolerations"].as_array().cloned().unwrap_or_default();
+    let mut tolerations = spec["tolerations"].items().to_vec();
     let network = ("node.kubernetes.io/network-unavailable", "NoSchedule");
     let more = (spec["hostNetwork"] == true).then_some(network);
     let all = TOLERATED.into_iter().chain(more);

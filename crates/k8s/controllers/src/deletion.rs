@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use apimachinery::Value;
 use apimachinery::resources::{Resource, builtin};
+use apimachinery::{ResourceExt, Value};
 use client_go::{Api, stamp};
 use serde_json::json;
 
@@ -74,7 +74,7 @@ async fn delete_all(api: &Api, name: &str) -> Left {
     let mut all: Vec<Resource> = builtin().to_vec();
     match api.get(DEFINITIONS).await {
         Ok(definitions) => {
-            let definitions = definitions["items"].as_array().cloned().unwrap_or_default();
+            let definitions = definitions["items"].items().to_vec();
             all.extend(definitions.iter().flat_map(Resource::custom));
         }
         Err(status) => left.failures.push(status.message),
@@ -83,7 +83,7 @@ async fn delete_all(api: &Api, name: &str) -> Left {
     for resource in inside.filter(|it| it.group != "events.k8s.io") {
         let path = resource.path(name, "");
         let items = match api.get(&path).await {
-            Ok(list) => list["items"].as_array().cloned().unwrap_or_default(),
+            Ok(list) => list["items"].items().to_vec(),
             // Its CRD has been deleted meanwhile.
             Err(status) if status.code == 404 => continue,
             Err(status) => {
@@ -105,7 +105,7 @@ async fn delete_all(api: &Api, name: &str) -> Left {
 }
 
 fn finalizers(object: &Value) -> impl Iterator<Item = &str> {
-    let all = object["metadata"]["finalizers"].as_array().into_iter().flatten();
+    let all = object["metadata"]["finalizers"].items().iter();
     all.filter_map(Value::as_str)
 }
 
@@ -136,7 +136,7 @@ fn conditions(left: &Left, old: &Value, now: &str) -> Value {
         let trouble = trouble(kind);
         let is_so = if trouble.is_some() { "True" } else { "False" };
         let (reason, message) = trouble.unwrap_or((reason, message.into()));
-        let known = old.as_array().into_iter().flatten();
+        let known = old.items().iter();
         let known = known.clone().find(|old| old["type"] == kind && old["status"] == is_so);
         let since = known.map_or_else(|| now.into(), |old| old["lastTransitionTime"].clone());
         json!({
@@ -155,9 +155,9 @@ mod tests {
         let mut left = Left::default();
         let told = |left: &Left| -> Vec<String> {
             let conditions = conditions(left, &Value::Null, "now");
-            let all = conditions.as_array().cloned().unwrap_or_default();
+            let all = conditions.items().to_vec();
             let all = all.iter().filter(|it| it["status"] == "True");
-            all.map(|it| it["message"].as_str().unwrap_or_default().into()).collect()
+            all.map(|it| it["message"].text().into()).collect()
         };
         assert!(told(&left).is_empty());
         left.objects = [("pods.".into(), 2), ("crontabs.stable.example.com".into(), 1)].into();

@@ -5,11 +5,11 @@
 //!
 //! The `pod-template-hash` differs from upstream's, which hashes a dump of Go structs.
 
-use client_go::{Api, meta, record};
+use client_go::{Api, record};
 use std::rc::Rc;
 
-use apimachinery::Value;
 use apimachinery::json::compact;
+use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
 use crate::manager::Stores;
@@ -66,10 +66,7 @@ pub(crate) fn share(value: &Value, of: u64, rounds_up: bool) -> u64 {
 }
 
 fn revision(set: &Value) -> u64 {
-    set["metadata"]["annotations"][REVISION]
-        .as_str()
-        .and_then(|text| text.parse().ok())
-        .unwrap_or(0)
+    set.annotations()[REVISION].as_str().and_then(|text| text.parse().ok()).unwrap_or(0)
 }
 
 async fn roll(api: &Api, stores: &Stores, deployment: &Value) {
@@ -140,7 +137,7 @@ fn scale_down_old_sets<'s>(
     let lacks = |set: &Rc<Value>| replicas(set).saturating_sub(available(set));
     let (new, mut old): (Vec<_>, Vec<_>) =
         sets.iter().partition(|set| set["spec"]["template"]["metadata"]["labels"][HASH] == hash);
-    old.sort_by_key(|set| meta(set, "creationTimestamp"));
+    old.sort_by_key(|set| set.meta_text("creationTimestamp"));
     let total: u64 = sets.iter().map(replicas).sum();
     let missing: u64 = new.into_iter().map(lacks).sum();
     let mut idle = total.saturating_sub(least + missing);
@@ -180,13 +177,13 @@ async fn create(
     let (mut template, mut selector) = (spec["template"].clone(), spec["selector"].clone());
     template["metadata"]["labels"][HASH] = hash.into();
     selector["matchLabels"][HASH] = hash.into();
-    let name = format!("{}-{hash}", meta(deployment, "name"));
+    let name = format!("{}-{hash}", deployment.name());
     let set = json!({
         "apiVersion": "apps/v1",
         "kind": "ReplicaSet",
         "metadata": {
             "name": name,
-            "namespace": meta(deployment, "namespace"),
+            "namespace": deployment.namespace(),
             "labels": template["metadata"]["labels"],
             "annotations": {
                 REVISION: revision.to_string(),
@@ -210,7 +207,7 @@ async fn create(
 
 /// Sets the Deployment's revision annotation.
 async fn number(api: &Api, stores: &Stores, deployment: &Value, revision: u64) {
-    let known = stores.deployments.get(meta(deployment, "namespace"), meta(deployment, "name"));
+    let known = stores.deployments.get(deployment.namespace(), deployment.name());
     let Some(known) =
         known.filter(|it| it["metadata"]["annotations"][REVISION] != *revision.to_string())
     else {
@@ -244,7 +241,7 @@ async fn scale(
         return false;
     }
     let way = if replicas > now { "up" } else { "down" };
-    let text = format!("Scaled {way} replica set {} from {now} to {replicas}", meta(set, "name"));
+    let text = format!("Scaled {way} replica set {} from {now} to {replicas}", set.name());
     record(api, deployment, NAME, "ScalingReplicaSet", &text).await;
     true
 }

@@ -2,7 +2,7 @@
 //!
 //! Left out: preemption itself. Where it would help, the message contains `not in this lab`.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
 use crate::filters::refusal;
 use crate::noderesources::insufficient;
@@ -30,7 +30,7 @@ impl Diagnosis {
             return true;
         }
         self.reasons.extend(now);
-        let priority = |pod: &Value| pod["spec"]["priority"].as_i64().unwrap_or(0);
+        let priority = |pod: &Value| pod["spec"]["priority"].int();
         let mut staying = there.to_vec();
         staying.retain(|other| priority(other) >= priority(pod));
         let then = if !reasons(&[]).is_empty() {

@@ -9,8 +9,8 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use std::task::Poll;
 
-use apimachinery::Value;
 use apimachinery::status::Status;
+use apimachinery::{ResourceExt, Value};
 use client_go::{Api, record, within};
 use golang::klog;
 use posix::{Exit, Process, ToolResult};
@@ -215,7 +215,7 @@ impl Election {
             self.see(lease.clone());
         }
         let is_mine = self.is_mine(&lease);
-        let is_held = !lease["spec"]["holderIdentity"].as_str().unwrap_or_default().is_empty();
+        let is_held = !lease["spec"]["holderIdentity"].text().is_empty();
         if is_held && !is_mine && !self.is_free() {
             return Ok(false);
         }

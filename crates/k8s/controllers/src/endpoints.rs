@@ -5,9 +5,9 @@ use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use apimachinery::Value;
 use apimachinery::selector::Selector;
-use client_go::{Api, meta};
+use apimachinery::{ResourceExt, Value};
+use client_go::Api;
 use serde_json::json;
 
 use crate::endpointslices;
@@ -39,7 +39,7 @@ pub(crate) fn has_selector(service: &Value) -> bool {
 }
 
 async fn publish(api: &Api, stores: &Stores, service: &Value) {
-    let (name, namespace) = (meta(service, "name"), meta(service, "namespace"));
+    let (name, namespace) = (service.name(), service.namespace());
     let mut wanted = json!({
         "apiVersion": "v1",
         "kind": "Endpoints",
@@ -84,7 +84,7 @@ async fn publish(api: &Api, stores: &Stores, service: &Value) {
 /// Deletes the Endpoints of deleted services.
 async fn remove(api: &Api, stores: &Stores) {
     let names = |all: Vec<Rc<Value>>| -> BTreeSet<(String, String)> {
-        let name = |it: &Rc<Value>| (meta(it, "namespace").into(), meta(it, "name").into());
+        let name = |it: &Rc<Value>| (it.namespace().into(), it.name().into());
         all.iter().map(name).collect()
     };
     let (there, served) = (names(stores.services.all()), &stores.memory.served.0);
@@ -109,7 +109,7 @@ async fn remove(api: &Api, stores: &Stores) {
 }
 
 pub(crate) fn target(pod: &Value) -> Value {
-    json!({ "kind": "Pod", "name": meta(pod, "name"), "namespace": meta(pod, "namespace"), "uid": meta(pod, "uid") })
+    json!({ "kind": "Pod", "name": pod.name(), "namespace": pod.namespace(), "uid": pod.uid() })
 }
 
 /// Ready pods that serve a service on the same ports.
@@ -124,8 +124,8 @@ pub(crate) fn reached(stores: &Stores, service: &Value) -> Vec<Reached> {
     let labels = json!({ "matchLabels": service["spec"]["selector"] });
     let Ok(selector) = Selector::of(&labels) else { return Vec::new() };
     let takes = |pod: &Rc<Value>| {
-        meta(pod, "namespace") == meta(service, "namespace")
-            && selector.matches(&pod["metadata"]["labels"])
+        pod.namespace() == service.namespace()
+            && selector.matches(pod.labels())
             && is_active(pod)
             && is_ready(pod)
             && !pod["status"]["podIP"].is_null()
@@ -142,9 +142,9 @@ pub(crate) fn reached(stores: &Stores, service: &Value) -> Vec<Reached> {
 }
 
 fn ports(service: &Value, pod: &Value) -> Vec<Value> {
-    let all = service["spec"]["ports"].as_array().into_iter().flatten();
+    let all = service["spec"]["ports"].items().iter();
     let port = |port: &Value| {
-        let name = port["name"].as_str().unwrap_or_default();
+        let name = port["name"].text();
         let number = number(port, pod)?;
         Some(json!({ "name": name, "port": number, "protocol": port["protocol"] }))
     };
@@ -157,7 +157,7 @@ fn number(port: &Value, pod: &Value) -> Option<u64> {
     let Some(name) = port["targetPort"].as_str() else {
         return port["targetPort"].as_u64().or_else(|| port["port"].as_u64());
     };
-    let list = |name: &str| pod["spec"][name].as_array().into_iter().flatten();
+    let list = |name: &str| pod["spec"][name].items().iter();
     let helpers = list("initContainers").filter(|it| it["restartPolicy"] == "Always");
     let ports = list("containers").chain(helpers).filter_map(|it| it["ports"].as_array()).flatten();
     let protocol = |port: &Value| port["protocol"].as_str().unwrap_or("TCP").to_string();

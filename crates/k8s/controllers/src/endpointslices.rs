@@ -5,8 +5,8 @@
 
 use std::rc::Rc;
 
-use apimachinery::Value;
-use client_go::{Api, meta};
+use apimachinery::{ResourceExt, Value};
+use client_go::Api;
 use serde_json::json;
 
 use crate::endpoints::{has_selector, reached, target};
@@ -28,10 +28,6 @@ pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
     }
 }
 
-fn list(object: &Value, field: &str) -> Vec<Value> {
-    object[field].as_array().cloned().unwrap_or_default()
-}
-
 async fn publish(api: &Api, stores: &Stores, service: &Value) {
     let endpoint = |pod: &Rc<Value>| {
         json!({
@@ -49,9 +45,9 @@ async fn publish(api: &Api, stores: &Stores, service: &Value) {
         wanted.push(Contents::default());
     }
     let is_own = |slice: &Rc<Value>| {
-        let labels = &slice["metadata"]["labels"];
-        meta(slice, "namespace") == meta(service, "namespace")
-            && labels[SERVICE] == meta(service, "name")
+        let labels = slice.labels();
+        slice.namespace() == service.namespace()
+            && labels[SERVICE] == service.name()
             && labels[MANAGER] == MANAGED
             && slice["metadata"]["deletionTimestamp"].is_null()
     };
@@ -59,7 +55,8 @@ async fn publish(api: &Api, stores: &Stores, service: &Value) {
     // Reuse the slice that already has these ports.
     let mut changes = Vec::new();
     wanted.retain(|contents| {
-        let Some(at) = there.iter().position(|slice| list(slice, "ports") == contents.0) else {
+        let Some(at) = there.iter().position(|slice| slice["ports"].items().to_vec() == contents.0)
+        else {
             return true;
         };
         changes.push((there.remove(at), contents.clone()));
@@ -72,7 +69,9 @@ async fn publish(api: &Api, stores: &Stores, service: &Value) {
         }
     }
     for (slice, (ports, endpoints)) in changes {
-        if list(&slice, "ports") != ports || list(&slice, "endpoints") != endpoints {
+        if slice["ports"].items().to_vec() != ports
+            || slice["endpoints"].items().to_vec() != endpoints
+        {
             let mut next = (*slice).clone();
             next["ports"] = ports.into();
             next["endpoints"] = endpoints.into();
@@ -85,13 +84,13 @@ async fn publish(api: &Api, stores: &Stores, service: &Value) {
 }
 
 fn slice(service: &Value, (ports, endpoints): Contents) -> Value {
-    let name = meta(service, "name");
+    let name = service.name();
     json!({
         "apiVersion": "discovery.k8s.io/v1",
         "kind": "EndpointSlice",
         "metadata": {
             "generateName": format!("{name}-"),
-            "namespace": meta(service, "namespace"),
+            "namespace": service.namespace(),
             "labels": { SERVICE: name, MANAGER: MANAGED },
             "ownerReferences": owner(service),
         },

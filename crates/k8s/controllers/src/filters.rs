@@ -1,7 +1,7 @@
 //! The scheduler's filters other than resources: `NodeUnschedulable`, `TaintToleration` and
 //! `NodeAffinity`. The DaemonSet controller also uses them.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
 use crate::nodes::NOT_READY;
@@ -28,11 +28,11 @@ pub(crate) fn keeps(node: &Value, pod: &Value) -> bool {
 }
 
 fn taints<'a>(node: &'a Value, effect: &'a str) -> impl Iterator<Item = &'a Value> {
-    node["spec"]["taints"].as_array().into_iter().flatten().filter(move |it| it["effect"] == effect)
+    node["spec"]["taints"].items().iter().filter(move |it| it["effect"] == effect)
 }
 
 fn tolerates(pod: &Value, taint: &Value) -> bool {
-    pod["spec"]["tolerations"].as_array().into_iter().flatten().any(|it| tolerates_taint(it, taint))
+    pod["spec"]["tolerations"].items().iter().any(|it| tolerates_taint(it, taint))
 }
 
 fn is_selected(node: &Value, pod: &Value) -> bool {
@@ -46,7 +46,7 @@ fn is_fit(node: &Value, pod: &Value) -> bool {
         &pod["spec"]["affinity"]["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"];
     let Some(terms) = wanted["nodeSelectorTerms"].as_array() else { return true };
     let meets = |wish: &Value, value: &Value| {
-        let mut values = wish["values"].as_array().into_iter().flatten();
+        let mut values = wish["values"].items().iter();
         let number = |text: &Value| text.as_str()?.parse::<i64>().ok();
         let numbers = number(value).zip(number(&wish["values"][0]));
         match wish["operator"].as_str() {
@@ -60,11 +60,10 @@ fn is_fit(node: &Value, pod: &Value) -> bool {
         }
     };
     terms.iter().any(|term| {
-        let list = |field: &str| term[field].as_array().cloned().unwrap_or_default();
-        let labels = &node["metadata"]["labels"];
+        let list = |field: &str| term[field].items().to_vec();
+        let labels = node.labels();
         let named = |wish: &Value| meets(wish, &node["metadata"]["name"]);
-        let labelled =
-            |wish: &Value| meets(wish, &labels[wish["key"].as_str().unwrap_or_default()]);
+        let labelled = |wish: &Value| meets(wish, &labels[wish["key"].text()]);
         list("matchFields").iter().all(named) && list("matchExpressions").iter().all(labelled)
     })
 }

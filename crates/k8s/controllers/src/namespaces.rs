@@ -3,8 +3,8 @@
 
 use std::task::Poll;
 
-use apimachinery::Value;
-use client_go::{Api, meta};
+use apimachinery::{ResourceExt, Value};
+use client_go::Api;
 use posix::LocalFuture;
 use serde_json::json;
 
@@ -22,7 +22,7 @@ pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
     let mut left: Vec<LocalFuture<'_, ()>> = Vec::new();
     for namespace in stores.namespaces.all().into_iter().filter(|it| is_ending(it)) {
         left.push(Box::pin(async move {
-            let (api, name) = (api.by(CLEANER), meta(&namespace, "name"));
+            let (api, name) = (api.by(CLEANER), namespace.name());
             let work = empty(&api, stores, name);
             stores.memory.attempts.at(&api, CLEANER, &namespace, work).await;
         }));
@@ -42,7 +42,7 @@ fn is_ending(namespace: &Value) -> bool {
 pub(crate) async fn add_accounts(api: &Api, stores: &Stores) {
     let api = api.by(ACCOUNTANT);
     for namespace in stores.namespaces.all().into_iter().filter(|it| !is_ending(it)) {
-        let name = meta(&namespace, "name");
+        let name = namespace.name();
         if stores.accounts.get(name, "default").is_none() {
             let account = json!({
                 "apiVersion": "v1", "kind": "ServiceAccount", "metadata": { "name": "default", "namespace": name },
@@ -57,7 +57,7 @@ pub(crate) async fn add_accounts(api: &Api, stores: &Stores) {
 pub(crate) async fn publish(api: &Api, stores: &Stores, authority: &str) {
     let api = api.by(PUBLISHER);
     for namespace in stores.namespaces.all().into_iter().filter(|it| !is_ending(it)) {
-        let name = meta(&namespace, "name");
+        let name = namespace.name();
         if stores.maps.get(name, AUTHORITY_MAP).is_none() {
             let text = "Contains a CA bundle that can be used to verify the kube-apiserver when using internal \
                         endpoints such as the internal service IP or kubernetes.default.svc. No other usage is \

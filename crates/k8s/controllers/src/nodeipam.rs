@@ -5,9 +5,9 @@
 use core::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::cell::Cell;
 
-use apimachinery::Value;
 use apimachinery::net::parse_cidr;
-use client_go::{Api, Flags, meta, record};
+use apimachinery::{ResourceExt, Value};
+use client_go::{Api, Flags, record};
 use serde_json::json;
 
 use crate::manager::Stores;
@@ -135,7 +135,7 @@ pub(crate) async fn reconcile(program: &Api, stores: &Stores) {
 }
 
 fn parts(node: &Value) -> impl Iterator<Item = &str> {
-    node["spec"]["podCIDRs"].as_array().into_iter().flatten().filter_map(Value::as_str)
+    node["spec"]["podCIDRs"].items().iter().filter_map(Value::as_str)
 }
 
 async fn assign(api: &Api, stores: &Stores, node: &Value) -> Result<(), String> {
@@ -147,7 +147,7 @@ async fn assign(api: &Api, stores: &Stores, node: &Value) -> Result<(), String> 
     let mut own = Vec::new();
     for network in &networks.pods {
         let Some(part) = network.part(&taken) else {
-            let text = format!("Node {} status is now: CIDRNotAvailable", meta(node, "name"));
+            let text = format!("Node {} status is now: CIDRNotAvailable", node.name());
             record(api, node, "cidrAllocator", "CIDRNotAvailable", &text).await;
             return Err(FULL.into());
         };

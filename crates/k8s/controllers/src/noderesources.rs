@@ -3,8 +3,8 @@
 //!
 //! Left out: resources other than CPU and memory, pod-level requests and overhead, and preemption.
 
-use apimachinery::Value;
 use apimachinery::kinds::quantity;
+use apimachinery::{ResourceExt, Value};
 
 /// The reasons why a pod does not fit beside those that are on a node.
 pub(crate) fn insufficient(node: &Value, there: &[&Value], pod: &Value) -> Vec<String> {
@@ -25,7 +25,7 @@ pub(crate) fn insufficient(node: &Value, there: &[&Value], pod: &Value) -> Vec<S
 fn requested_nanos(pod: &Value, resource: &str) -> i128 {
     let (mut running, mut most) = (0_i128, 0);
     for list in ["initContainers", "containers"] {
-        for container in pod["spec"][list].as_array().into_iter().flatten() {
+        for container in pod["spec"][list].items() {
             let with = running.saturating_add(nanos(&container["resources"]["requests"][resource]));
             most = with.max(most);
             if list == "containers" || container["restartPolicy"] == "Always" {

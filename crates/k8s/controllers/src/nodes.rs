@@ -6,9 +6,9 @@
 
 use std::rc::Rc;
 
-use apimachinery::Value;
 use apimachinery::age::parse_time;
-use client_go::{Api, meta, record, stamp};
+use apimachinery::{ResourceExt, Value};
+use client_go::{Api, record, stamp};
 use serde_json::json;
 
 use crate::manager::Stores;
@@ -41,14 +41,14 @@ pub(crate) async fn reconcile(program: &Api, stores: &Stores, grace_s: i64) {
 }
 
 async fn judge(api: &Api, stores: &Stores, node: &Rc<Value>, grace_s: i64) {
-    let lease = stores.leases.get("kube-node-lease", meta(node, "name"));
+    let lease = stores.leases.get("kube-node-lease", node.name());
     let renewed = lease.as_ref().and_then(|it| parse_time(it["spec"]["renewTime"].as_str()?));
     // A node without a Lease has only just registered.
     let is_silent = renewed.is_some_and(|at| now_s(api) - at > grace_s);
     if is_silent {
         give_up(api, stores, node).await;
     }
-    let node = stores.nodes.get("", meta(node, "name")).unwrap_or_else(|| node.clone());
+    let node = stores.nodes.get("", node.name()).unwrap_or_else(|| node.clone());
     taint(api, stores, &node).await;
 }
 
@@ -56,7 +56,7 @@ async fn judge(api: &Api, stores: &Stores, node: &Rc<Value>, grace_s: i64) {
 async fn welcome(greeter: &Api, api: &Api, stores: &Stores, node: &Value) {
     let patch = json!({ "metadata": { "annotations": { TTL: "0" } } });
     if let Ok(node) = greeter.merge(&stores.nodes.path(node), &patch).await {
-        let name = meta(&node, "name");
+        let name = node.name();
         let text = format!("Node {name} event: Registered Node {name} in Controller");
         record(api, &node, NAME, "RegisteredNode", &text).await;
         stores.nodes.keep(node);
@@ -64,7 +64,7 @@ async fn welcome(greeter: &Api, api: &Api, stores: &Stores, node: &Value) {
 }
 
 fn ready(node: &Value) -> &str {
-    let conditions = node["status"]["conditions"].as_array().into_iter().flatten();
+    let conditions = node["status"]["conditions"].items().iter();
     let ready = conditions.clone().find(|it| it["type"] == "Ready");
     ready.and_then(|it| it["status"].as_str()).unwrap_or("Unknown")
 }
@@ -83,9 +83,9 @@ async fn give_up(api: &Api, stores: &Stores, node: &Value) {
         condition["lastTransitionTime"] = now.clone().into();
     }
     stores.nodes.set_status(api, node, status).await;
-    let text = format!("Node {} status is now: NodeNotReady", meta(node, "name"));
+    let text = format!("Node {} status is now: NodeNotReady", node.name());
     record(api, node, NAME, "NodeNotReady", &text).await;
-    let on_it = |pod: &Rc<Value>| pod["spec"]["nodeName"] == meta(node, "name");
+    let on_it = |pod: &Rc<Value>| pod["spec"]["nodeName"] == node.name();
     for pod in stores.pods.all().into_iter().filter(on_it) {
         let mut status = pod["status"].clone();
         for condition in status["conditions"].as_array_mut().into_iter().flatten() {
@@ -101,7 +101,7 @@ async fn give_up(api: &Api, stores: &Stores, node: &Value) {
 /// Syncs a node's taints with its `Ready` condition.
 async fn taint(api: &Api, stores: &Stores, node: &Value) {
     let is_starting = node["status"]["conditions"].is_null()
-        && parse_time(meta(node, "creationTimestamp"))
+        && parse_time(node.meta_text("creationTimestamp"))
             .is_some_and(|at| now_s(api) - at <= STARTUP_GRACE_S);
     let wanted = match ready(node) {
         "True" => None,
@@ -109,7 +109,7 @@ async fn taint(api: &Api, stores: &Stores, node: &Value) {
         _ => Some(NOT_READY),
     };
     let own = |taint: &Value| [NOT_READY, UNREACHABLE].iter().any(|key| taint["key"] == *key);
-    let before = node["spec"]["taints"].as_array().cloned().unwrap_or_default();
+    let before = node["spec"]["taints"].items().to_vec();
     let has = |key: &str| before.iter().any(|taint| taint["key"] == key);
     let is_so = match wanted {
         Some(key) => has(key),

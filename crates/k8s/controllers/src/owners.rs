@@ -4,9 +4,9 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use apimachinery::Value;
 use apimachinery::resources::of_kind;
-use client_go::{Api, Store, meta};
+use apimachinery::{ResourceExt, Value};
+use client_go::{Api, Store};
 use serde_json::json;
 
 use crate::manager::Stores;
@@ -57,28 +57,24 @@ pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
             }
         }
     }
-    let there: BTreeSet<String> = owners
-        .iter()
-        .flat_map(|store| store.all())
-        .map(|owner| meta(&owner, "uid").to_string())
-        .collect();
+    let there: BTreeSet<String> =
+        owners.iter().flat_map(|store| store.all()).map(|owner| owner.uid().to_string()).collect();
     let known = owners.map(|store| store.resource.kind.as_str());
     for store in owned(stores) {
         for object in store.all() {
             if !object["metadata"]["deletionTimestamp"].is_null() {
                 continue;
             }
-            let owners =
-                object["metadata"]["ownerReferences"].as_array().cloned().unwrap_or_default();
+            let owners = object["metadata"]["ownerReferences"].items().to_vec();
             let is_known = |owner: &Value| {
-                let text = |field: &str| owner[field].as_str().unwrap_or_default();
+                let text = |field: &str| owner[field].text();
                 !known.contains(&text("kind")) || there.contains(text("uid"))
             };
             if owners.is_empty() || owners.iter().any(is_known) {
                 continue;
             }
             let work = async {
-                if all_are_gone(&api, meta(&object, "namespace"), &owners).await {
+                if all_are_gone(&api, object.namespace(), &owners).await {
                     let options = json!({ "propagationPolicy": "Background" });
                     store.delete(&api, &object, &options).await;
                 }
@@ -91,10 +87,10 @@ pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
 /// Confirms with the server that the owners are gone, since the caches may be stale.
 async fn all_are_gone(api: &Api, namespace: &str, owners: &[Value]) -> bool {
     for owner in owners {
-        let text = |field: &str| owner[field].as_str().unwrap_or_default();
+        let text = |field: &str| owner[field].text();
         let Some(resource) = of_kind(text("apiVersion"), text("kind")) else { return false };
         let is_gone = match api.get(&resource.path(namespace, text("name"))).await {
-            Ok(there) => meta(&there, "uid") != text("uid"),
+            Ok(there) => there.uid() != text("uid"),
             Err(status) => status.code == 404,
         };
         if !is_gone {
@@ -106,7 +102,7 @@ async fn all_are_gone(api: &Api, namespace: &str, owners: &[Value]) -> bool {
 
 /// Handles the foreground or orphan finalizer of a terminating owner.
 async fn release(api: &Api, stores: &Stores, store: &Store, owner: &Value) {
-    let finalizers = owner["metadata"]["finalizers"].as_array().cloned().unwrap_or_default();
+    let finalizers = owner["metadata"]["finalizers"].items().to_vec();
     let (foreground, orphan) =
         (finalizers.contains(&FOREGROUND.into()), finalizers.contains(&ORPHAN.into()));
     if !foreground && !orphan {

@@ -1,7 +1,7 @@
 //! Creates and deletes pods on behalf of their owner (`pkg/controller/controller_utils.go`).
 
-use apimachinery::Value;
-use client_go::{Api, Store, meta, record};
+use apimachinery::{ResourceExt, Value};
+use client_go::{Api, Store, record};
 use serde_json::json;
 
 use crate::replicasets::owner;
@@ -13,18 +13,18 @@ pub(crate) fn pod(of: &Value) -> Value {
         "apiVersion": "v1", "kind": "Pod", "metadata": template["metadata"], "spec": template["spec"],
     });
     let fields = &mut pod["metadata"];
-    fields["generateName"] = format!("{}-", meta(of, "name")).into();
-    fields["namespace"] = meta(of, "namespace").into();
+    fields["generateName"] = format!("{}-", of.name()).into();
+    fields["namespace"] = of.namespace().into();
     fields["ownerReferences"] = owner(of);
     pod
 }
 
 /// Creates a pod and records an event on its owner. Returns whether it succeeded.
 pub(crate) async fn start(api: &Api, pods: &Store, owner: &Value, by: &str, pod: &Value) -> bool {
-    let made = api.create(&pods.resource.path(meta(owner, "namespace"), ""), pod).await;
+    let made = api.create(&pods.resource.path(owner.namespace(), ""), pod).await;
     match made {
         Ok(pod) => {
-            let text = format!("Created pod: {}", meta(&pod, "name"));
+            let text = format!("Created pod: {}", pod.name());
             pods.keep(pod);
             record(api, owner, by, "SuccessfulCreate", &text).await;
             true
@@ -39,6 +39,6 @@ pub(crate) async fn start(api: &Api, pods: &Store, owner: &Value, by: &str, pod:
 
 pub(crate) async fn end(api: &Api, pods: &Store, owner: &Value, by: &str, pod: &Value) {
     pods.delete(api, pod, &json!({})).await;
-    let text = format!("Deleted pod: {}", meta(pod, "name"));
+    let text = format!("Deleted pod: {}", pod.name());
     record(api, owner, by, "SuccessfulDelete", &text).await;
 }

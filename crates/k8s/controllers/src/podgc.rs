@@ -6,7 +6,7 @@
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use client_go::Api;
 use serde_json::json;
 
@@ -60,7 +60,7 @@ pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
         }
     }
     for pod in stores.pods.all() {
-        let node = pod["spec"]["nodeName"].as_str().unwrap_or_default();
+        let node = pod["spec"]["nodeName"].text();
         let is_ending = !pod["metadata"]["deletionTimestamp"].is_null();
         let why = match gone.iter().any(|name| name == node) {
             true => Some(("DeletionByPodGC", "PodGC: node no longer exists")),
@@ -73,7 +73,7 @@ pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
 
 fn is_out_of_service(stores: &Stores, node: &str) -> bool {
     stores.nodes.get("", node).is_some_and(|node| {
-        let mut taints = node["spec"]["taints"].as_array().into_iter().flatten();
+        let mut taints = node["spec"]["taints"].items().iter();
         !is_ready(&node) && taints.any(|taint| taint["key"] == OUT_OF_SERVICE)
     })
 }

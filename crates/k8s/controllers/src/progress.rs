@@ -3,9 +3,9 @@
 //! A rollout without progress for `progressDeadlineSeconds` is marked as failed but continues. The
 //! controller detects this on its periodic resync.
 
-use apimachinery::Value;
 use apimachinery::age::parse_time;
-use client_go::{Api, meta, stamp};
+use apimachinery::{ResourceExt, Value};
+use client_go::{Api, stamp};
 use serde_json::json;
 
 use crate::deployments::{HASH, count, own_sets, share};
@@ -35,7 +35,7 @@ pub(crate) async fn tell(
     hash: &str,
     has_begun: bool,
 ) {
-    let (name, namespace) = (meta(deployment, "name"), meta(deployment, "namespace"));
+    let (name, namespace) = (deployment.name(), deployment.namespace());
     let Some(deployment) = stores.deployments.get(namespace, name) else { return };
     let (sets, wanted) =
         (own_sets(stores, &deployment), deployment["spec"]["replicas"].as_u64().unwrap_or(1));
@@ -72,7 +72,7 @@ pub(crate) async fn tell(
     if deadline_s(&deployment).is_none() {
         conditions.retain(|it| it["type"] != PROGRESSING);
     }
-    let set_name = new.map(|set| meta(set, "name"));
+    let set_name = new.map(|set| set.name());
     let progress = progress(&deployment, &status, set_name, has_begun, wall_us);
     if let Some(progress) = progress {
         set(&mut conditions, progress, &now);
@@ -108,10 +108,10 @@ fn progress(
         |status, reason, message| Some(Condition { kind: PROGRESSING, status, reason, message });
     let of_set = |text: &str| match set {
         Some(name) => format!("ReplicaSet {name:?} {text}."),
-        None => format!("Deployment {:?} {text}.", meta(deployment, "name")),
+        None => format!("Deployment {:?} {text}.", deployment.name()),
     };
     let name = set.unwrap_or_default();
-    let conditions = deployment["status"]["conditions"].as_array().into_iter().flatten();
+    let conditions = deployment["status"]["conditions"].items().iter();
     let known = conditions.clone().find(|it| it["type"] == PROGRESSING);
     let reason = known.and_then(|it| it["reason"].as_str()).unwrap_or_default();
     if has_begun {

@@ -1,10 +1,10 @@
 //! The ReplicaSet controller (`pkg/controller/replicaset`).
 
-use client_go::{Api, meta};
+use client_go::Api;
 use std::rc::Rc;
 
-use apimachinery::Value;
 use apimachinery::selector::Selector;
+use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
 use crate::manager::Stores;
@@ -17,21 +17,21 @@ pub(crate) fn owner(of: &Value) -> Value {
     json!([{
         "apiVersion": of["apiVersion"],
         "kind": of["kind"],
-        "name": meta(of, "name"),
-        "uid": meta(of, "uid"),
+        "name": of.name(),
+        "uid": of.uid(),
         "controller": true,
         "blockOwnerDeletion": true,
     }])
 }
 
 pub(crate) fn is_owned(object: &Value, by: &Value) -> bool {
-    let owners = object["metadata"]["ownerReferences"].as_array().into_iter().flatten();
-    let uid = meta(by, "uid");
+    let owners = object["metadata"]["ownerReferences"].items().iter();
+    let uid = by.uid();
     owners.clone().any(|owner| owner["uid"] == uid && owner["controller"] == true)
 }
 
 pub(crate) fn is_ready(pod: &Value) -> bool {
-    let conditions = pod["status"]["conditions"].as_array().into_iter().flatten();
+    let conditions = pod["status"]["conditions"].items().iter();
     conditions.clone().any(|it| it["type"] == "Ready" && it["status"] == "True")
 }
 
@@ -48,9 +48,9 @@ pub(crate) fn is_active(pod: &Value) -> bool {
 fn pods(stores: &Stores, set: &Value) -> Vec<Rc<Value>> {
     let selector = Selector::of(&set["spec"]["selector"]).ok();
     let belongs = |pod: &Rc<Value>| {
-        meta(pod, "namespace") == meta(set, "namespace")
+        pod.namespace() == set.namespace()
             && is_owned(pod, set)
-            && selector.as_ref().is_some_and(|it| it.matches(&pod["metadata"]["labels"]))
+            && selector.as_ref().is_some_and(|it| it.matches(pod.labels()))
     };
     stores.pods.all().into_iter().filter(belongs).collect()
 }
@@ -75,7 +75,7 @@ async fn fill(api: &Api, stores: &Stores, set: &Value) {
     }
     // Delete unready pods first, then the youngest.
     active.sort_by_key(|pod| {
-        (is_ready(pod), std::cmp::Reverse(meta(pod, "creationTimestamp").to_string()))
+        (is_ready(pod), std::cmp::Reverse(pod.meta_text("creationTimestamp").to_string()))
     });
     for pod in active.iter().take(active.len().saturating_sub(wanted)) {
         pod_control::end(api, &stores.pods, set, NAME, pod).await;

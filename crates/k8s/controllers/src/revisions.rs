@@ -1,7 +1,7 @@
 //! ControllerRevisions: the template history of a set, for rollbacks (`pkg/controller/history`).
 
-use apimachinery::Value;
-use client_go::{Api, meta};
+use apimachinery::{ResourceExt, Value};
+use client_go::Api;
 use serde_json::json;
 
 use crate::manager::Stores;
@@ -30,8 +30,8 @@ pub(crate) async fn revise(api: &Api, stores: &Stores, set: &Value, hash: &str) 
         "apiVersion": "apps/v1",
         "kind": "ControllerRevision",
         "metadata": {
-            "name": format!("{}-{hash}", meta(set, "name")),
-            "namespace": meta(set, "namespace"),
+            "name": format!("{}-{hash}", set.name()),
+            "namespace": set.namespace(),
             "labels": labels,
             "ownerReferences": owner(set),
         },

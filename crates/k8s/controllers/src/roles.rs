@@ -1,9 +1,9 @@
 //! ClusterRole aggregation: a role gets the rules of all roles that its selectors match
 //! (`pkg/controller/clusterroleaggregation`).
 
-use apimachinery::Value;
 use apimachinery::selector::Selector;
-use client_go::{Api, meta};
+use apimachinery::{ResourceExt, Value};
+use client_go::Api;
 use serde_json::json;
 
 use crate::manager::Stores;
@@ -19,7 +19,7 @@ pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
     let mut is_done = true;
     for role in stores.roles.all().into_iter().filter(|role| !role["aggregationRule"].is_null()) {
         let rules = gathered(&role, stores);
-        if role["rules"].as_array().map_or(&[][..], Vec::as_slice) != rules {
+        if role["rules"].items() != rules {
             is_done = false;
             stores.memory.attempts.at(&api, NAME, &role, apply(&api, stores, &role, rules)).await;
         }
@@ -33,7 +33,7 @@ async fn apply(api: &Api, stores: &Stores, role: &Value, rules: Vec<Value>) {
     let wanted = json!({
         "apiVersion": "rbac.authorization.k8s.io/v1",
         "kind": "ClusterRole",
-        "metadata": { "name": meta(role, "name") },
+        "metadata": { "name": role.name() },
         "rules": rules,
     });
     let target = format!("{}?fieldManager={NAME}&force=true", stores.roles.path(role));
@@ -50,12 +50,10 @@ fn gathered(role: &Value, stores: &Stores) -> Vec<Value> {
         let Ok(selector) = Selector::of(selector) else { continue };
         // The store has them in the order of their names.
         for part in stores.roles.all() {
-            if meta(&part, "name") == meta(role, "name")
-                || !selector.matches(&part["metadata"]["labels"])
-            {
+            if part.name() == role.name() || !selector.matches(part.labels()) {
                 continue;
             }
-            for rule in part["rules"].as_array().into_iter().flatten() {
+            for rule in part["rules"].items() {
                 if !rules.contains(rule) {
                     rules.push(rule.clone());
                 }

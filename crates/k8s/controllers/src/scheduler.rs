@@ -3,11 +3,11 @@
 //! Among the nodes that pass the filters (readiness, taints, `nodeSelector`, resources), it picks
 //! the one with the fewest pods of the same owner, then the fewest pods overall.
 
-use client_go::{Api, Event, Flags, Followed, Health, Store, meta, ready, stamp, within};
+use client_go::{Api, Event, Flags, Followed, Health, Store, ready, stamp, within};
 use std::rc::Rc;
 use std::task::Poll;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use golang::klog;
 use posix::{Bell, Exit, Process, ToolResult};
 use serde_json::json;
@@ -101,7 +101,7 @@ async fn schedule(api: Rc<Api>, instance: &str) -> ToolResult {
         let before = bell.rings();
         let mut has_failed = false;
         for pod in pods.all() {
-            let is_open = pod["spec"]["nodeName"].as_str().unwrap_or_default().is_empty();
+            let is_open = pod["spec"]["nodeName"].text().is_empty();
             if is_open
                 && is_active(&pod)
                 && pod["spec"]["schedulerName"].as_str().unwrap_or(NAME) == NAME
@@ -124,7 +124,7 @@ async fn place(api: &Api, instance: &str, pods: &Store, nodes: &Store, pod: &Val
     // A terminating pod holds its resources until it has stopped.
     others.retain(|pod| !matches!(pod["status"]["phase"].as_str(), Some("Succeeded" | "Failed")));
     for node in &nodes.all() {
-        let name = meta(node, "name");
+        let name = node.name();
         let there = others.iter().filter(|pod| pod["spec"]["nodeName"] == name);
         let there: Vec<&Value> = there.map(Rc::as_ref).collect();
         if diagnosis.fits(node, &there, pod) {
@@ -143,7 +143,7 @@ async fn place(api: &Api, instance: &str, pods: &Store, nodes: &Store, pod: &Val
     };
     let Some(node) = fitting.into_iter().min_by_key(load) else {
         let message = diagnosis.message(pod);
-        let conditions = pod["status"]["conditions"].as_array().into_iter().flatten();
+        let conditions = pod["status"]["conditions"].items().iter();
         if conditions.clone().any(|it| it["message"] == message.as_str()) {
             return true;
         }
@@ -160,7 +160,7 @@ async fn place(api: &Api, instance: &str, pods: &Store, nodes: &Store, pod: &Val
     let binding = json!({
         "apiVersion": "v1",
         "kind": "Binding",
-        "metadata": { "name": meta(pod, "name"), "namespace": meta(pod, "namespace") },
+        "metadata": { "name": pod.name(), "namespace": pod.namespace() },
         "target": { "kind": "Node", "name": node },
     });
     let path = pods.path(pod);
@@ -170,7 +170,7 @@ async fn place(api: &Api, instance: &str, pods: &Store, nodes: &Store, pod: &Val
     if let Ok(bound) = api.get(&path).await {
         pods.keep(bound);
     }
-    let (namespace, name) = (meta(pod, "namespace"), meta(pod, "name"));
+    let (namespace, name) = (pod.namespace(), pod.name());
     let text = format!("Successfully assigned {namespace}/{name} to {node}");
     Event::new(pod, NAME, "Scheduled", &text).act(api, "Binding", instance).await;
     true

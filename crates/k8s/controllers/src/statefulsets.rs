@@ -7,8 +7,8 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use apimachinery::Value;
-use client_go::{Api, meta, record};
+use apimachinery::{ResourceExt, Value};
+use client_go::{Api, record};
 use serde_json::json;
 
 use crate::deployments::{hash, share};
@@ -52,7 +52,7 @@ async fn look(api: &Api, stores: &Stores, set: &Value) -> Result<(), String> {
     }
     let hash = hash(&spec["template"]);
     revise(api, stores, set, &hash).await;
-    let update = format!("{}-{hash}", meta(set, "name"));
+    let update = format!("{}-{hash}", set.name());
     let current = set["status"]["currentRevision"].as_str().unwrap_or(&update).to_string();
     let first = spec["ordinals"]["start"].as_u64().unwrap_or(0);
     let wanted = spec["replicas"].as_u64().unwrap_or(1);
@@ -69,10 +69,9 @@ fn leaves(pod: &Value) -> bool {
 impl Look<'_> {
     /// The set's pods by ordinal.
     fn pods(&self) -> BTreeMap<u64, Rc<Value>> {
-        let begins = format!("{}-", meta(self.set, "name"));
+        let begins = format!("{}-", self.set.name());
         let own = self.stores.pods.all().into_iter().filter(|pod| is_owned(pod, self.set));
-        own.filter_map(|pod| Some((meta(&pod, "name").strip_prefix(&begins)?.parse().ok()?, pod)))
-            .collect()
+        own.filter_map(|pod| Some((pod.name().strip_prefix(&begins)?.parse().ok()?, pod))).collect()
     }
 
     fn is_wanted(&self, number: u64) -> bool {
@@ -129,7 +128,7 @@ impl Look<'_> {
     fn template(&self, number: u64) -> (Value, &str) {
         let rolling = &self.set["spec"]["updateStrategy"]["rollingUpdate"];
         let is_kept = number - self.first < rolling["partition"].as_u64().unwrap_or(0);
-        let before = self.stores.revisions.get(meta(self.set, "namespace"), &self.current);
+        let before = self.stores.revisions.get(self.set.namespace(), &self.current);
         match before.filter(|_| is_kept) {
             Some(revision) => {
                 let mut template = revision["data"]["spec"]["template"].clone();
@@ -141,7 +140,7 @@ impl Look<'_> {
     }
 
     async fn start(&self, number: u64) {
-        let (name, namespace) = (meta(self.set, "name"), meta(self.set, "namespace"));
+        let (name, namespace) = (self.set.name(), self.set.namespace());
         let own = format!("{name}-{number}");
         let (template, revision) = self.template(number);
         let mut pod = json!({
@@ -158,13 +157,13 @@ impl Look<'_> {
         if let Some(service) = self.set["spec"]["serviceName"].as_str() {
             pod["spec"]["subdomain"] = service.into();
         }
-        let mut volumes = pod["spec"]["volumes"].as_array().cloned().unwrap_or_default();
-        for claim in self.set["spec"]["volumeClaimTemplates"].as_array().into_iter().flatten() {
-            let claim_name = format!("{}-{own}", meta(claim, "name"));
+        let mut volumes = pod["spec"]["volumes"].items().to_vec();
+        for claim in self.set["spec"]["volumeClaimTemplates"].items() {
+            let claim_name = format!("{}-{own}", claim.name());
             self.claim(claim, &claim_name, &own).await;
             volumes.retain(|volume| volume["name"] != claim["metadata"]["name"]);
             volumes.push(json!({
-                "name": meta(claim, "name"), "persistentVolumeClaim": { "claimName": claim_name },
+                "name": claim.name(), "persistentVolumeClaim": { "claimName": claim_name },
             }));
         }
         if !volumes.is_empty() {
@@ -192,10 +191,9 @@ impl Look<'_> {
         claim["metadata"]["name"] = name.into();
         claim["metadata"]["labels"] = self.set["spec"]["selector"]["matchLabels"].clone();
         claim.as_object_mut().map(|fields| fields.remove("status"));
-        let namespace = meta(self.set, "namespace");
+        let namespace = self.set.namespace();
         let target = format!("{CLAIMS}/{namespace}/persistentvolumeclaims");
-        let what =
-            format!("create Claim {name} Pod {pod} in StatefulSet {}", meta(self.set, "name"));
+        let what = format!("create Claim {name} Pod {pod} in StatefulSet {}", self.set.name());
         match self.api.create(&target, &claim).await {
             Ok(_) => self.tell("SuccessfulCreate", &format!("{what} success")).await,
             Err(status) if status.code == 409 => drop(self.api.refusal()),
@@ -208,7 +206,7 @@ impl Look<'_> {
 
     async fn end(&self, pod: &Value) {
         self.stores.pods.delete(self.api, pod, &json!({})).await;
-        let (pod, set) = (meta(pod, "name"), meta(self.set, "name"));
+        let (pod, set) = (pod.name(), self.set.name());
         let text = format!("delete Pod {pod} in StatefulSet {set} successful");
         self.tell("SuccessfulDelete", &text).await;
     }

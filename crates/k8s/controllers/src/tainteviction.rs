@@ -4,8 +4,8 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use apimachinery::Value;
-use client_go::{Api, meta, record, stamp};
+use apimachinery::{ResourceExt, Value};
+use client_go::{Api, record, stamp};
 use serde_json::json;
 
 use crate::manager::Stores;
@@ -22,13 +22,13 @@ pub(crate) struct Timers(RefCell<BTreeMap<String, u64>>);
 pub(crate) async fn reconcile(program: &Api, stores: &Stores) {
     let (api, memory) = (program.by(ACCOUNT), &stores.memory);
     let pods = stores.pods.all();
-    let there: BTreeSet<&str> = pods.iter().map(|pod| meta(pod, "uid")).collect();
+    let there: BTreeSet<&str> = pods.iter().map(|pod| pod.uid()).collect();
     memory.timers.0.borrow_mut().retain(|uid, _| there.contains(uid.as_str()));
     for pod in pods.iter().filter(|pod| pod["metadata"]["deletionTimestamp"].is_null()) {
         let node = pod["spec"]["nodeName"].as_str().and_then(|name| stores.nodes.get("", name));
         let Some(node) = node else { continue };
-        let uid = meta(pod, "uid");
-        let full_name = format!("{}/{}", meta(pod, "namespace"), meta(pod, "name"));
+        let uid = pod.uid();
+        let full_name = format!("{}/{}", pod.namespace(), pod.name());
         let Some(timeout_s) = timeout_s(&node["spec"]["taints"], &pod["spec"]["tolerations"])
         else {
             let had_timer = memory.timers.0.borrow_mut().remove(uid).is_some();
@@ -48,8 +48,7 @@ pub(crate) async fn reconcile(program: &Api, stores: &Stores) {
 
 /// How long a pod tolerates its node's taints. `None` means indefinitely.
 fn timeout_s(taints: &Value, tolerations: &Value) -> Option<u64> {
-    let items = |list: &Value| list.as_array().cloned().unwrap_or_default();
-    let (taints, tolerations) = (items(taints), items(tolerations));
+    let (taints, tolerations) = (taints.items().to_vec(), tolerations.items().to_vec());
     let taints = taints.iter().filter(|taint| taint["effect"] == "NoExecute");
     let of_each =
         taints.filter_map(|taint| match tolerations.iter().find(|it| tolerates_taint(it, taint)) {
@@ -63,11 +62,10 @@ fn timeout_s(taints: &Value, tolerations: &Value) -> Option<u64> {
 
 /// `ToleratesTaint`.
 pub(crate) fn tolerates_taint(toleration: &Value, taint: &Value) -> bool {
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_string();
     let fits = |field: &str| {
         toleration[field].as_str().is_none_or(|own| own.is_empty() || taint[field] == own)
     };
-    let has_value = text(&toleration["value"]) == text(&taint["value"]);
+    let has_value = toleration["value"].string() == taint["value"].string();
     fits("effect") && fits("key") && (toleration["operator"] == "Exists" || has_value)
 }
 
@@ -77,10 +75,10 @@ async fn evict(api: &Api, stores: &Stores, pod: &Value, full_name: &str) {
         return;
     }
     stores.pods.delete(api, pod, &json!({})).await;
-    let left = stores.pods.get(meta(pod, "namespace"), meta(pod, "name"));
+    let left = stores.pods.get(pod.namespace(), pod.name());
     // Record no event if the deletion failed.
     if left.is_none_or(|left| !left["metadata"]["deletionTimestamp"].is_null()) {
-        stores.memory.timers.0.borrow_mut().remove(meta(pod, "uid"));
+        stores.memory.timers.0.borrow_mut().remove(pod.uid());
         let text = format!("Marking for deletion Pod {full_name}");
         record(api, pod, NAME, REASON, &text).await;
     }
@@ -97,7 +95,7 @@ pub(crate) async fn disrupt(
 ) -> bool {
     let mut status = json!({});
     if let Some((reason, message)) = why {
-        let conditions = pod["status"]["conditions"].as_array().cloned().unwrap_or_default();
+        let conditions = pod["status"]["conditions"].items().to_vec();
         let is_own = |it: &Value| it["type"] == "DisruptionTarget";
         if !conditions.iter().any(|it| is_own(it) && it["reason"] == reason) {
             let now = stamp(api.kernel.wall_us());
@@ -116,7 +114,7 @@ pub(crate) async fn disrupt(
         return true;
     }
     let path = format!("{}/status", stores.pods.path(pod));
-    let patch = json!({ "metadata": { "uid": meta(pod, "uid") }, "status": status });
+    let patch = json!({ "metadata": { "uid": pod.uid() }, "status": status });
     let patched = api.merge(&path, &patch).await;
     patched.is_ok_and(|pod| {
         stores.pods.keep(pod);

@@ -3,9 +3,9 @@
 
 use std::rc::Rc;
 
-use apimachinery::Value;
 use apimachinery::age::parse_time;
-use client_go::{Api, meta};
+use apimachinery::{ResourceExt, Value};
+use client_go::Api;
 use proto::base64::decode_padded;
 use serde_json::json;
 
@@ -18,7 +18,7 @@ const KIND: &str = "bootstrap.kubernetes.io/token";
 /// All bootstrap token Secrets.
 pub(crate) fn all(stores: &Stores) -> impl Iterator<Item = Rc<Value>> {
     let is_token =
-        |secret: &Rc<Value>| secret["type"] == KIND && meta(secret, "namespace") == "kube-system";
+        |secret: &Rc<Value>| secret["type"] == KIND && secret.namespace() == "kube-system";
     stores.secrets.all().into_iter().filter(is_token)
 }
 
@@ -38,7 +38,7 @@ pub(crate) fn has_expired(api: &Api, token: &Value) -> bool {
 pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
     let api = api.by("token-cleaner");
     for token in all(stores).filter(|token| has_expired(&api, token)) {
-        let options = json!({ "preconditions": { "uid": meta(&token, "uid") } });
+        let options = json!({ "preconditions": { "uid": token.uid() } });
         stores.secrets.delete(&api, &token, &options).await;
     }
 }

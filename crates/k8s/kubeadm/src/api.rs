@@ -5,8 +5,8 @@ use std::rc::Rc;
 
 use apimachinery::resources::of_kind;
 use apimachinery::status::Status;
-use apimachinery::{Value, yaml};
-use client_go::{Api, Config, meta};
+use apimachinery::{ResourceExt, Value, yaml};
+use client_go::{Api, Config};
 use posix::Kernel;
 use serde_json::json;
 
@@ -38,7 +38,7 @@ impl Client {
     /// A client from a kubeconfig file.
     pub(crate) fn of_file(context: &Context, path: &str) -> Outcome<Client> {
         let kubeconfig = kubeconfig::read(context, path).while_doing(LOADING)?;
-        let server = kubeconfig["clusters"][0]["cluster"]["server"].as_str().unwrap_or_default();
+        let server = kubeconfig["clusters"][0]["cluster"]["server"].text();
         Client::at(context, path, server)
     }
 
@@ -71,7 +71,7 @@ impl Client {
         context.write(&path, yaml::write(document), 0o600)?;
         let config = Config::read(&context.process, &path, "");
         context.remove(&path)?;
-        let server = document["clusters"][0]["cluster"]["server"].as_str().unwrap_or_default();
+        let server = document["clusters"][0]["cluster"]["server"].text();
         Ok(Client::new(context, server, &config?))
     }
 
@@ -180,12 +180,11 @@ impl Client {
     }
 
     async fn put_once(&self, object: &Value) -> Result<(), Status> {
-        let text = |field: &str| object[field].as_str().unwrap_or_default().to_string();
-        let path =
-            |name: &str| path(&text("apiVersion"), &text("kind"), meta(object, "namespace"), name);
+        let text = |field: &str| object[field].string();
+        let path = |name: &str| path(&text("apiVersion"), &text("kind"), object.namespace(), name);
         let taken = match self.create(&path(""), object).await {
             Ok(_) => return Ok(()),
-            Err(status) if status.reason == "AlreadyExists" => path(meta(object, "name")),
+            Err(status) if status.reason == "AlreadyExists" => path(object.name()),
             Err(status) => return Err(status),
         };
         let there = self.get(&taken).await?;

@@ -5,7 +5,7 @@
 
 use aes_gcm::aead::Aead;
 use aes_gcm::{Aes256Gcm, KeyInit};
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use pki::{PrivateKey, pem};
 use proto::base64::{decode_padded, encode_padded};
 use serde_json::json;
@@ -107,7 +107,7 @@ pub(crate) async fn upload(
     });
     let token = objects::token_secret(&token, context.now_s());
     admin.put(&token).await.while_doing("error creating token")?;
-    let name = client_go::meta(&token, "name");
+    let name = token.name();
     let owner = admin.object("Secret", "kube-system", name).await;
     let owner = owner.while_doing("error to get token reference")?;
     let mut data = json!({});

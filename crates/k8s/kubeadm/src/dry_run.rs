@@ -8,8 +8,8 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 use apimachinery::status::Status;
-use apimachinery::{Value, yaml};
-use client_go::{Api, meta};
+use apimachinery::{ResourceExt, Value, yaml};
+use client_go::Api;
 use posix::Process;
 
 use crate::config::merge;
@@ -142,7 +142,7 @@ impl DryRun {
         let Some(place) = Place::of(path) else { return Ok(object.clone()) };
         self.tell("CREATE", &place, false).await;
         self.attach(object).await;
-        let name = meta(object, "name");
+        let name = object.name();
         let mut written = self.written.borrow_mut();
         match written.insert(format!("{path}/{name}"), object.clone()) {
             None => Ok(object.clone()),

@@ -5,6 +5,7 @@
 
 use std::rc::Rc;
 
+use apimachinery::ResourceExt;
 use certs::Peer;
 use client_go::within;
 use pki::handshake::ClientConfig;
@@ -188,8 +189,8 @@ impl<'c> Etcd<'c> {
 async fn endpoints(admin: &Client) -> Outcome<Vec<String>> {
     let labels = "labelSelector=component%3Detcd%2Ctier%3Dcontrol-plane";
     let pods = admin.get(&format!("/api/v1/namespaces/kube-system/pods?{labels}")).await?;
-    let pods = pods["items"].as_array().into_iter().flatten();
-    let urls = pods.filter_map(|pod| pod["metadata"]["annotations"][ANNOTATION].as_str());
+    let pods = pods["items"].items().iter();
+    let urls = pods.filter_map(|pod| pod.annotations()[ANNOTATION].as_str());
     let urls: Vec<String> = urls.map(String::from).collect();
     match urls.is_empty() {
         true => Err("timed out waiting for the condition".into()),

@@ -1,6 +1,6 @@
 //! The kubeconfigs of a control plane node and their identities (`phases/kubeconfig`).
 
-use apimachinery::{Value, yaml};
+use apimachinery::{ResourceExt, Value, yaml};
 use pki::Certificate;
 use pki::extension::CLIENT_AUTH;
 use proto::base64::{decode_padded, encode_padded};
@@ -147,7 +147,7 @@ async fn check(context: &Context, path: &str, authority: &Authority, server: &st
         )
         .into());
     }
-    let there = cluster["server"].as_str().unwrap_or_default();
+    let there = cluster["server"].text();
     if there != server {
         let text = format!(
             "a kubeconfig file \"{path}\" exists already but has an unexpected API Server URL: \

@@ -1,6 +1,6 @@
 //! The kubelet's files, and the service that reads them (`phases/kubelet`).
 
-use apimachinery::{Value, yaml};
+use apimachinery::{ResourceExt, Value, yaml};
 
 use crate::config::{self, Config, merge, taint_text};
 use crate::context::Context;
@@ -61,7 +61,7 @@ pub(crate) async fn start(context: &Context) -> Outcome {
 fn variables(context: &Context, config: &Config, with_taints: bool) -> String {
     let registration = &config.init["nodeRegistration"];
     let mut base: Vec<config::Argument> = Vec::new();
-    let taints = registration["taints"].as_array().into_iter().flatten().map(taint_text);
+    let taints = registration["taints"].items().iter().map(taint_text);
     let taints: Vec<String> = taints.collect();
     if with_taints && !taints.is_empty() {
         base.push(("register-with-taints".into(), taints.join(",")));

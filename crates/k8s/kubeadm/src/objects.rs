@@ -1,7 +1,7 @@
 //! The objects that kubeadm creates in a new cluster, from manifest templates.
 
 use apimachinery::yaml::Documents;
-use apimachinery::{Value, yaml};
+use apimachinery::{ResourceExt, Value, yaml};
 use proto::base64::encode_padded;
 use serde_json::json;
 use sha2::{Digest, Sha256};
@@ -66,7 +66,7 @@ pub(crate) fn sign(map: &mut Value) {
     let mut digest = Sha256::new();
     let data = map["data"].as_object().cloned().unwrap_or_default();
     for text in data.values() {
-        digest.update(text.as_str().unwrap_or_default());
+        digest.update(text.text());
     }
     let hash: String = digest.finalize().iter().map(|byte| format!("{byte:02x}")).collect();
     map["metadata"]["annotations"]["kubeadm.kubernetes.io/component-config.hash"] =
@@ -75,7 +75,7 @@ pub(crate) fn sign(map: &mut Value) {
 
 /// The Secret of a bootstrap token created at `now_s`.
 pub(crate) fn token_secret(token: &Value, now_s: i64) -> Value {
-    let text = |field: &str| token[field].as_str().unwrap_or_default().to_string();
+    let text = |field: &str| token[field].string();
     let whole = text("token");
     let (id, secret) = whole.split_once('.').unwrap_or_default();
     let mut data = json!({

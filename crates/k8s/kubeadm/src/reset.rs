@@ -5,6 +5,8 @@
 
 use std::rc::Rc;
 
+use apimachinery::ResourceExt;
+
 use crate::api::Client;
 use crate::config::{Config, check_mixed};
 use crate::context::{ADMIN, Context, KUBERNETES, MANIFESTS};
@@ -74,7 +76,7 @@ async fn data_dir(context: &Context, config: Option<&Config>) -> Outcome<String>
     let Ok(manifest) = kubeconfig::read(context, &format!("{MANIFESTS}/etcd.yaml")) else {
         return Ok("/var/lib/etcd".into());
     };
-    let volumes = manifest["spec"]["volumes"].as_array().into_iter().flatten();
+    let volumes = manifest["spec"]["volumes"].items().iter();
     let data = volumes
         .filter(|volume| volume["name"] == "etcd-data")
         .find_map(|volume| volume["hostPath"]["path"].as_str().map(String::from));

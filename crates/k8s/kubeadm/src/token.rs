@@ -2,9 +2,8 @@
 
 use std::rc::Rc;
 
-use apimachinery::Value;
 use apimachinery::age::parse_time;
-use client_go::meta;
+use apimachinery::{ResourceExt, Value};
 use golang::tabwriter::Columns;
 use proto::base64::decode_padded;
 use serde_json::json;
@@ -115,12 +114,11 @@ pub(crate) async fn list(context: Rc<Context>) -> Outcome {
     let target = format!("{place}?fieldSelector=type%3D{}", kind.replace('/', "%2F"));
     let list = client.get(&target).await.while_doing("failed to list bootstrap tokens")?;
     let mut text = String::new();
-    let secrets = list["items"].as_array().into_iter().flatten();
+    let secrets = list["items"].items().iter();
     for secret in secrets.filter(|secret| secret["type"] == kind) {
         let (id, key) = (data(secret, "token-id"), data(secret, "token-secret"));
         if id.is_empty() {
-            let text =
-                format!("bootstrap Token Secret has no token-id data: {}", meta(secret, "name"));
+            let text = format!("bootstrap Token Secret has no token-id data: {}", secret.name());
             context.process.err(text).await?;
             continue;
         }

@@ -3,6 +3,7 @@
 //! kubeadm probes each component directly. An unreachable controller manager or scheduler still
 //! counts as healthy once its mirror pod is ready.
 
+use apimachinery::ResourceExt;
 use golang::duration::format_ns;
 
 use crate::api::{Client, poll};
@@ -115,7 +116,7 @@ async fn is_healthy(
         Err(why) => why,
     };
     let pod = admin.object("Pod", "kube-system", &format!("{name}-{}", config.node())).await?;
-    let mut conditions = pod["status"]["conditions"].as_array().into_iter().flatten();
+    let mut conditions = pod["status"]["conditions"].items().iter();
     match conditions.any(|condition| condition["type"] == "Ready" && condition["status"] == "True")
     {
         true => Ok(()),
@@ -200,7 +201,7 @@ pub(crate) async fn hash(
     let attempt = async || -> Outcome<String> {
         let pod = admin.object("Pod", "kube-system", &pod).await?;
         let hash = &pod["metadata"]["annotations"]["kubernetes.io/config.hash"];
-        Ok(hash.as_str().unwrap_or_default().into())
+        Ok(hash.text().into())
     };
     let what =
         format!("failed to obtain static Pod hash for component {name} on Node {}", config.node());

@@ -1,5 +1,6 @@
 //! Command errors and how kubectl prints them: `cmdutil.CheckErr` in `pkg/cmd/util/helpers.go`.
 
+use apimachinery::ResourceExt;
 use apimachinery::status::Status;
 use posix::Exit;
 
@@ -173,8 +174,8 @@ fn invalid(status: &Status) -> String {
             false => format!("The request is invalid: {}", status.message),
         };
     };
-    let field = |name: &str| details[name].as_str().unwrap_or_default();
-    let causes = details["causes"].as_array().map_or(&[][..], Vec::as_slice);
+    let field = |name: &str| details[name].text();
+    let causes = details["causes"].items();
     let (kind, name) = (field("kind"), field("name"));
     let mut text = String::from("The request is invalid");
     if !kind.is_empty() || !name.is_empty() {
@@ -184,7 +185,7 @@ fn invalid(status: &Status) -> String {
     }
     let mut errors: Vec<String> = Vec::new();
     for cause in causes {
-        let of = |name: &str| cause[name].as_str().unwrap_or_default();
+        let of = |name: &str| cause[name].text();
         let error = format!("{}: {}", of("field"), of("message"));
         if !errors.contains(&error) {
             errors.push(error);

@@ -1,7 +1,7 @@
 //! Resolves a command's target objects: from files, by name, or by resource type. Mirrors
 //! cli-runtime's `resource.Builder`, including its errors.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use proto::http::Header;
 
 use crate::client::{Client, Failure, Request, Resource, query};
@@ -280,8 +280,7 @@ pub(crate) async fn find_local(context: &Context) -> Outcome<Found> {
     let targets: Vec<Target> = files
         .into_iter()
         .map(|Manifest { source, object }| {
-            let text =
-                |name: &str| object["metadata"][name].as_str().unwrap_or_default().to_string();
+            let text = |name: &str| object["metadata"][name].string();
             let (name, namespace) = (text("name"), text("namespace"));
             Target { resource: Resource::known(&object), namespace, name, source, object }
         })
@@ -299,10 +298,9 @@ pub(crate) async fn target(
 ) -> Outcome<Target> {
     let Manifest { source, mut object } = manifest;
     let client = context.client().await?;
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_string();
-    let (name, own) = (text(&object["metadata"]["name"]), text(&object["metadata"]["namespace"]));
+    let (name, own) = (object.name().to_string(), object.namespace().to_string());
     let Some(resource) = client.resource_of(context, &object).await? else {
-        let (kind, version) = (text(&object["kind"]), text(&object["apiVersion"]));
+        let (kind, version) = (object["kind"].string(), object["apiVersion"].string());
         if (kind.as_str(), version.as_str()) == ("HorizontalPodAutoscaler", "autoscaling/v1") {
             return Err(Failure::Text(format!("{version} is not in this lab; autoscaling/v2 is")));
         }
@@ -334,16 +332,16 @@ pub(crate) async fn list(
 ) -> Outcome<Vec<Target>> {
     let mut targets = Vec::new();
     for page in pages(context, resource, namespace, &[], Request::get).await? {
-        let kind = page["kind"].as_str().unwrap_or_default();
+        let kind = page["kind"].text();
         let kind = kind.strip_suffix("List").unwrap_or(&resource.kind).to_string();
-        for item in page["items"].as_array().into_iter().flatten() {
+        for item in page["items"].items() {
             let mut object = item.clone();
             // List items have no `kind` or `apiVersion`.
             if object.is_object() && object["kind"].is_null() {
                 object["kind"] = kind.as_str().into();
                 object["apiVersion"] = resource.api_version().into();
             }
-            let text = |name: &str| item["metadata"][name].as_str().unwrap_or_default().to_string();
+            let text = |name: &str| item["metadata"][name].string();
             let (name, namespace) = (text("name"), text("namespace"));
             let (resource, source) = (resource.clone(), String::new());
             targets.push(Target { resource, namespace, name, source, object });
@@ -378,7 +376,7 @@ pub(crate) async fn pages(
         let request = request(path).about(resource.full_name());
         let page = client.object(request).await;
         let page = page.map_err(|failure| enhanced(failure, resource, labels, fields))?;
-        token = page["metadata"]["continue"].as_str().unwrap_or_default().to_string();
+        token = page["metadata"]["continue"].string();
         pages.push(page);
         if token.is_empty() {
             return Ok(pages);

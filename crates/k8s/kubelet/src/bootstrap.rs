@@ -10,7 +10,7 @@
 
 use std::rc::Rc;
 
-use apimachinery::{Value, yaml};
+use apimachinery::{ResourceExt, Value, yaml};
 use client_go::{Api, Config as Server};
 use pki::name::{Attribute, KINDS, Name, Strings};
 use pki::{Certificate, Digest, Issuer, PrivateKey, Subject, Usage, pem};
@@ -162,7 +162,7 @@ async fn ask(process: &Process, api: &Api, key: &PrivateKey, node: &str) -> Stri
         };
         match answer {
             Ok(answer) => {
-                name = client_go::meta(&answer, "name").into();
+                name = answer.name().into();
                 let signed =
                     answer["status"]["certificate"].as_str().and_then(proto::base64::decode_padded);
                 if let Some(signed) = signed {

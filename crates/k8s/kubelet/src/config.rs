@@ -1,6 +1,6 @@
 //! The kubelet's configuration: flags, and the `KubeletConfiguration` file of `--config`.
 
-use apimachinery::{Value, yaml};
+use apimachinery::{ResourceExt, Value, yaml};
 use posix::{Exit, Process};
 
 /// Flags that kubeadm sets, or that people add. Of no effect here are those that end with `-`.
@@ -109,7 +109,7 @@ impl Config {
                 }
             },
         };
-        let from_file = |name: &str| file[name].as_str().unwrap_or_default().to_string();
+        let from_file = |name: &str| file[name].string();
         let address = |name: &str, usual: &str| {
             Some(from_file(name)).filter(|own| !own.is_empty()).unwrap_or_else(|| usual.into())
         };
@@ -180,7 +180,7 @@ fn read_file(process: &Process, path: &str) -> Result<Value, String> {
         Some("KubeletConfiguration") => Ok(file),
         Some(other) => Err(format!(
             "no kind \"{other}\" is registered for version \"{}\" in scheme \"pkg/kubelet/apis/config/scheme/scheme.go:33\"",
-            file["apiVersion"].as_str().unwrap_or_default()
+            file["apiVersion"].text()
         )),
         None => Err("Object 'Kind' is missing".into()),
     }

@@ -15,8 +15,7 @@ use std::collections::BTreeMap;
 
 use apimachinery::json::compact;
 use apimachinery::kinds::{kind, typed};
-use apimachinery::{Value, yaml};
-use client_go::meta;
+use apimachinery::{ResourceExt, Value, yaml};
 use posix::{Kind, Process, path};
 use serde_json::json;
 use sha2::{Digest, Sha256};
@@ -124,7 +123,7 @@ impl Manifests {
 }
 
 fn full_name(pod: &Value) -> String {
-    format!("{}/{}", meta(pod, "namespace"), meta(pod, "name"))
+    format!("{}/{}", pod.namespace(), pod.name())
 }
 
 /// Parses a manifest and adds the kubelet's fields.
@@ -141,7 +140,7 @@ fn read(bytes: &[u8], path: &str, node: &str) -> Result<Value, String> {
     let uid: String = digest.iter().take(16).map(|byte| format!("{byte:02x}")).collect();
     let meta = &mut pod["metadata"];
     meta["name"] = name.into();
-    if meta["namespace"].as_str().unwrap_or_default().is_empty() {
+    if meta["namespace"].text().is_empty() {
         meta["namespace"] = "default".into();
     }
     meta["uid"] = uid.clone().into();

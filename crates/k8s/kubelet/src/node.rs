@@ -9,9 +9,9 @@ use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-use apimachinery::Value;
 use apimachinery::status::Status;
-use client_go::{Api, Event, Store, meta, within};
+use apimachinery::{ResourceExt, Value};
+use client_go::{Api, Event, Store, within};
 use executor::TaskId;
 use posix::{Bell, Kernel, Process};
 use serde_json::json;
@@ -210,7 +210,7 @@ impl Node {
         let wished: Vec<(Rc<Value>, bool)> =
             statics.chain(from_server.map(|pod| (pod, false))).collect();
         for (object, is_static) in &wished {
-            let uid = meta(object, "uid");
+            let uid = object.uid();
             let workers = self.workers.borrow().iter().find(|pod| pod.uid() == uid).cloned();
             let is_leaving = !object["metadata"]["deletionTimestamp"].is_null();
             match workers {
@@ -235,7 +235,7 @@ impl Node {
         for pod in self.workers.borrow().iter() {
             let uid = pod.uid();
             let is_known = pod.is_static || self.pods.is_ready();
-            if is_known && !wished.iter().any(|(object, _)| meta(object, "uid") == uid) {
+            if is_known && !wished.iter().any(|(object, _)| object.uid() == uid) {
                 self.give_up(pod);
             }
         }
@@ -299,7 +299,7 @@ impl Node {
                     let object = if pod.is_static { self.mirror(&pod) } else { Some(pod.object()) };
                     if let Some(object) = object {
                         let options = json!({
-                            "gracePeriodSeconds": 0, "preconditions": { "uid": meta(&object, "uid") },
+                            "gracePeriodSeconds": 0, "preconditions": { "uid": object.uid() },
                         });
                         self.pods.delete(&self.api, &object, &options).await;
                     }
@@ -311,7 +311,7 @@ impl Node {
     /// A static pod's mirror pod. `None` if it is missing, outdated or being deleted.
     fn mirror(&self, pod: &Pod) -> Option<Rc<Value>> {
         let object = pod.object();
-        let mirror = self.pods.get(meta(&object, "namespace"), meta(&object, "name"))?;
+        let mirror = self.pods.get(object.namespace(), object.name())?;
         let meta = &mirror["metadata"];
         let is_own = meta["annotations"]["kubernetes.io/config.mirror"] == pod.uid().as_str();
         (is_own && meta["deletionTimestamp"].is_null()).then_some(mirror)
@@ -333,12 +333,10 @@ impl Node {
                     None => return false,
                 },
             },
-            false => {
-                match self.pods.get(meta(&pod.object(), "namespace"), meta(&pod.object(), "name")) {
-                    Some(object) if meta(&object, "uid") == pod.uid() => object,
-                    _ => return true,
-                }
-            }
+            false => match self.pods.get(pod.object().namespace(), pod.object().name()) {
+                Some(object) if object.uid() == pod.uid() => object,
+                _ => return true,
+            },
         };
         let status = status(pod, &object["status"], self.kernel().wall_us());
         if pod.told.borrow().as_ref() == Some(&(status.clone()))
@@ -361,8 +359,7 @@ impl Node {
 
     async fn make_mirror(&self, pod: &Pod) -> Option<Rc<Value>> {
         let mut object = (*pod.object()).clone();
-        let (namespace, name) =
-            (meta(&object, "namespace").to_string(), meta(&object, "name").to_string());
+        let (namespace, name) = (object.namespace().to_string(), object.name().to_string());
         if let Some(old) = self.pods.get(&namespace, &name) {
             self.pods.delete(&self.api, &old, &json!({ "gracePeriodSeconds": 0 })).await;
         }

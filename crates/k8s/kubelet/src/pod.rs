@@ -7,14 +7,13 @@ use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use apimachinery::Value;
-use client_go::meta;
+use apimachinery::{ResourceExt, Value};
 use posix::ByteString;
 
 use crate::containers::{Container, Runtime, Sandbox, State, start, stop};
 use crate::node::{About, Node};
 use crate::probes::{self, News, Probed};
-use crate::volumes::{self, Lacking, list, text};
+use crate::volumes::{self, Lacking};
 
 /// The time it takes to set up a pod's network.
 const NETWORK_US: u64 = 100_000;
@@ -60,12 +59,12 @@ pub(crate) struct Pod {
 impl Pod {
     pub(crate) fn new(node: &Node, object: Rc<Value>, is_static: bool) -> Pod {
         // A restarted kubelet adopts the existing sandbox.
-        let uid = meta(&object, "uid").to_string();
+        let uid = object.uid().to_string();
         let sandbox = node.runtime.pods.borrow().iter().find(|it| it.uid == uid).cloned();
         let is_on_host = object["spec"]["hostNetwork"] == true;
         let ip = match is_on_host {
             true => node.ip().to_string(),
-            false => object["status"]["podIP"].as_str().unwrap_or_default().into(),
+            false => object["status"]["podIP"].text().into(),
         };
         Pod {
             object: RefCell::new(object),
@@ -101,20 +100,21 @@ impl Pod {
     }
 
     pub(crate) fn uid(&self) -> String {
-        meta(&self.object(), "uid").into()
+        self.object().uid().into()
     }
 
     /// `etcd-controlplane_kube-system`: no two pods have it at once.
     pub(crate) fn full_name(&self) -> String {
         let object = self.object();
-        format!("{}_{}", meta(&object, "name"), meta(&object, "namespace"))
+        format!("{}_{}", object.name(), object.namespace())
     }
 
     /// A container's field path in the pod; empty if there is no such container.
     pub(crate) fn field_of(&self, container: &str) -> String {
         let object = self.object();
-        let has =
-            |field: &&str| list(&object["spec"], field).any(|it| text(it, "name") == container);
+        let has = |field: &&str| {
+            object["spec"][field].items().iter().any(|it| it["name"].text() == container)
+        };
         let field = ["containers", "initContainers"].into_iter().find(has);
         field.map(|field| format!("spec.{field}{{{container}}}")).unwrap_or_default()
     }
@@ -142,7 +142,10 @@ impl Pod {
 
     pub(crate) fn is_initializing(&self) -> bool {
         let object = self.object();
-        list(&object["spec"], "initContainers").any(|wish| !self.has_done(text(wish, "name")))
+        object["spec"]["initContainers"]
+            .items()
+            .iter()
+            .any(|wish| !self.has_done(wish["name"].text()))
     }
 
     /// Whether an init container has exited successfully.
@@ -179,7 +182,7 @@ impl Pod {
     async fn step(self: &Rc<Self>, node: &Rc<Node>) -> Option<u64> {
         let object = self.object();
         let spec = &object["spec"];
-        if ["Succeeded", "Failed"].contains(&text(&object["status"], "phase")) && !self.is_static {
+        if ["Succeeded", "Failed"].contains(&object["status"]["phase"].text()) && !self.is_static {
             return None;
         }
         let kernel = node.kernel();
@@ -211,12 +214,12 @@ impl Pod {
                 self.ip.replace(ip);
             }
             let uid = self.uid();
-            let ids = (meta(&object, "namespace"), meta(&object, "name"), uid.as_str());
+            let ids = (object.namespace(), object.name(), uid.as_str());
             self.sandbox.replace(Some(self.runtime.add_pod(&**kernel, &node.config.name, ids)));
         }
         let restarts = spec["restartPolicy"].as_str().unwrap_or("Always");
-        for wish in list(spec, "initContainers") {
-            let name = text(wish, "name");
+        for wish in spec["initContainers"].items() {
+            let name = wish["name"].text();
             if self.has_done(name) {
                 continue;
             }
@@ -225,7 +228,7 @@ impl Pod {
             return self.tend_container(node, &object, wish, policy).await;
         }
         let mut next_us = None;
-        for wish in list(spec, "containers") {
+        for wish in spec["containers"].items() {
             let again_us = self.tend_container(node, &object, wish, restarts).await;
             next_us = next_us.into_iter().chain(again_us).min();
         }
@@ -239,7 +242,7 @@ impl Pod {
         wish: &Value,
         restarts: &str,
     ) -> Option<u64> {
-        let (kernel, name) = (node.kernel(), text(wish, "name"));
+        let (kernel, name) = (node.kernel(), wish["name"].text());
         let again_us = self.retries.borrow().get(name).copied();
         if let Some(again_us) = again_us.filter(|again_us| kernel.now_us() < *again_us) {
             return Some(again_us);
@@ -281,7 +284,7 @@ impl Pod {
                 it.wish.attempt + 1
             }
         };
-        let reference = text(wish, "image");
+        let reference = wish["image"].text();
         let image = match self.pull(node, name, reference, attempt).await {
             Ok(image) => image,
             Err(next_us) => {
@@ -326,8 +329,10 @@ impl Pod {
     /// Probes a container while it runs.
     fn probe(self: &Rc<Self>, node: &Rc<Node>, container: Rc<Container>) {
         let object = self.object();
-        let Some(wish) =
-            list(&object["spec"], "containers").find(|it| text(it, "name") == container.wish.name)
+        let Some(wish) = object["spec"]["containers"]
+            .items()
+            .iter()
+            .find(|it| it["name"].text() == container.wish.name)
         else {
             return;
         };

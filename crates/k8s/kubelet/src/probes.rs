@@ -7,7 +7,7 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use certs::{ConnectError, greet};
 use pki::handshake::ClientConfig;
 use posix::{CallResult, Process};
@@ -16,7 +16,6 @@ use proto::Metadata;
 use proto::http::{METHOD, Request, Response};
 
 use crate::containers::{Container, exec};
-use crate::volumes::{list, text};
 
 /// A container's probe results.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -186,8 +185,12 @@ async fn ask_once(
     ip: &str,
 ) -> Result<(), Missed> {
     if probe["exec"].is_object() {
-        let words: Vec<String> =
-            list(&probe["exec"], "command").filter_map(Value::as_str).map(String::from).collect();
+        let words: Vec<String> = probe["exec"]["command"]
+            .items()
+            .iter()
+            .filter_map(Value::as_str)
+            .map(String::from)
+            .collect();
         let running = exec(&process.kernel, container, &words).map_err(|missing| missing.text())?;
         return match running.run().await.status() {
             0 => Ok(()),
@@ -200,10 +203,10 @@ async fn ask_once(
     let get = &probe["httpGet"];
     let target = if get.is_object() { get } else { &probe["tcpSocket"] };
     let Some(port) = port(&target["port"], wish) else { return Ok(()) };
-    let host = Some(text(target, "host")).filter(|host| !host.is_empty()).unwrap_or(ip);
+    let host = Some(target["host"].text()).filter(|host| !host.is_empty()).unwrap_or(ip);
     let address = format!("{host}:{port}");
-    let is_secure = text(get, "scheme") == "HTTPS";
-    let path = Some(text(get, "path")).filter(|path| !path.is_empty()).unwrap_or("/");
+    let is_secure = get["scheme"].text() == "HTTPS";
+    let path = Some(get["path"].text()).filter(|path| !path.is_empty()).unwrap_or("/");
     let url = format!("{}://{address}{path}", if is_secure { "https" } else { "http" });
     let refused = || format!("Get \"{url}\": dial tcp {address}: connect: connection refused");
     let mut metadata = Metadata::default();
@@ -233,7 +236,9 @@ async fn ask_once(
 /// A number, or the name of one of the container's ports.
 fn port(port: &Value, wish: &Value) -> Option<u64> {
     let name = port.as_str();
-    let named =
-        || list(wish, "ports").find(|own| own["name"].as_str() == name)?["containerPort"].as_u64();
+    let named = || {
+        wish["ports"].items().iter().find(|own| own["name"].as_str() == name)?["containerPort"]
+            .as_u64()
+    };
     port.as_u64().or_else(|| name?.parse().ok()).or_else(named)
 }

@@ -3,6 +3,7 @@
 
 use std::rc::Rc;
 
+use apimachinery::ResourceExt;
 use apimachinery::status::Status;
 use bytes::Bytes;
 use executor::pipe;
@@ -16,7 +17,6 @@ use crate::attach;
 use crate::containers::{Container, Line, exec, lines};
 use crate::klog::log;
 use crate::node::Node;
-use crate::volumes::{list, text};
 
 const PIPE_BYTES: usize = 64 << 10;
 const STDIN: u8 = 0;
@@ -168,9 +168,11 @@ fn logged(
     };
     let object = workers.object();
     let spec = &object["spec"];
-    if !list(spec, "containers")
-        .chain(list(spec, "initContainers"))
-        .any(|it| text(it, "name") == name)
+    if !spec["containers"]
+        .items()
+        .iter()
+        .chain(spec["initContainers"].items())
+        .any(|it| it["name"].text() == name)
     {
         return bad(format!("container {name} is not valid for pod {pod}"));
     }

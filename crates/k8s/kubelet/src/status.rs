@@ -1,19 +1,18 @@
 //! Computes a pod's status: its phase, conditions and container states.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use client_go::stamp;
 use serde_json::json;
 
 use crate::containers::{Container, State};
 use crate::pod::Pod;
-use crate::volumes::{list, text};
 
 /// The current status. Timestamps of unchanged parts are kept from `old`, the server's copy.
 pub(crate) fn status(pod: &Pod, old: &Value, now_us: u64) -> Value {
     let object = pod.object();
     let spec = &object["spec"];
     let of = |field: &str| -> Vec<Value> {
-        list(spec, field).map(|wish| container(pod, wish)).collect()
+        spec[field].items().iter().map(|wish| container(pod, wish)).collect()
     };
     let (starting, main) = (of("initContainers"), of("containers"));
     let is_initialized = starting.iter().all(|it| it["state"]["terminated"]["exitCode"] == 0);
@@ -33,11 +32,13 @@ pub(crate) fn status(pod: &Pod, old: &Value, now_us: u64) -> Value {
         _ => "ContainersNotReady",
     };
     let unready: Vec<&str> =
-        main.iter().filter(|it| it["ready"] != true).map(|it| text(it, "name")).collect();
+        main.iter().filter(|it| it["ready"] != true).map(|it| it["name"].text()).collect();
     let condition = |(kind, is_true): (&str, bool)| {
         let wanted = if is_true { "True" } else { "False" };
-        let known =
-            list(old, "conditions").find(|old| old["type"] == kind && old["status"] == wanted);
+        let known = old["conditions"]
+            .items()
+            .iter()
+            .find(|old| old["type"] == kind && old["status"] == wanted);
         let since =
             known.map_or_else(|| stamp(now_us).into(), |known| known["lastTransitionTime"].clone());
         let mut made = json!({ "type": kind, "status": wanted, "lastProbeTime": null, "lastTransitionTime": since });
@@ -96,7 +97,7 @@ fn phase(spec: &Value, starting: &[Value], main: &[Value], is_over: bool) -> &'s
 
 /// The QoS class: `Guaranteed` if every container's limits equal its requests.
 fn qos(spec: &Value) -> &'static str {
-    let all = || list(spec, "containers").chain(list(spec, "initContainers"));
+    let all = || spec["containers"].items().iter().chain(spec["initContainers"].items());
     let has = |it: &Value, field: &str| {
         it["resources"][field].as_object().is_some_and(|map| !map.is_empty())
     };
@@ -132,7 +133,7 @@ fn terminated(container: &Container) -> Option<Value> {
 }
 
 fn container(pod: &Pod, wish: &Value) -> Value {
-    let name = text(wish, "name");
+    let name = wish["name"].text();
     let all = pod.containers(name);
     let (newest, before) = match &all[..] {
         [] => (None, None),
@@ -160,7 +161,7 @@ fn container(pod: &Pod, wish: &Value) -> Value {
         newest.filter(|it| it.is_running()).map(|it| pod.probed(&it.id)).unwrap_or_default();
     let mut status = json!({
         "name": name,
-        "image": newest.map_or(text(wish, "image"), |it| &it.wish.image.name),
+        "image": newest.map_or(wish["image"].text(), |it| &it.wish.image.name),
         "imageID": newest.map_or("", |it| &it.wish.image.name),
         "lastState": last.map_or_else(|| json!({}), |last| json!({ "terminated": last })),
         "ready": probed.is_ready,

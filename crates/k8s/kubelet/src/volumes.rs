@@ -3,8 +3,8 @@
 //! Supports `hostPath`, `emptyDir`, ConfigMap, Secret and projected volumes. Changes only reach a
 //! container when it restarts. Left out: claims, and cloud and network volumes.
 
-use apimachinery::Value;
-use client_go::{Api, meta};
+use apimachinery::{ResourceExt, Value};
+use client_go::Api;
 use posix::{ByteString, Env, Kernel, Mount, User, path};
 
 const PODS: &str = "/var/lib/kubelet/pods";
@@ -20,14 +20,6 @@ fn lacking<T>(reason: &'static str, message: String) -> Result<T, Lacking> {
     Err(Lacking { reason, message })
 }
 
-pub(crate) fn list<'v>(value: &'v Value, field: &str) -> impl Iterator<Item = &'v Value> + Clone {
-    value[field].as_array().into_iter().flatten()
-}
-
-pub(crate) fn text<'v>(value: &'v Value, field: &str) -> &'v str {
-    value[field].as_str().unwrap_or_default()
-}
-
 /// The host paths of a pod's volumes, by name. Creates and fills those that the kubelet manages.
 pub(crate) async fn prepare(
     kernel: &dyn Kernel,
@@ -35,8 +27,8 @@ pub(crate) async fn prepare(
     pod: &Value,
 ) -> Result<Vec<(String, ByteString)>, Lacking> {
     let mut all = Vec::new();
-    for volume in list(&pod["spec"], "volumes") {
-        let name = text(volume, "name");
+    for volume in pod["spec"]["volumes"].items() {
+        let name = volume["name"].text();
         let place = place(kernel, api, pod, volume).await.or_else(|why| {
             lacking(
                 "FailedMount",
@@ -56,19 +48,19 @@ async fn place(
 ) -> Result<ByteString, String> {
     let files = kernel.files();
     let own = |kind: &str| -> ByteString {
-        let name = text(volume, "name");
-        format!("{PODS}/{}/volumes/kubernetes.io~{kind}/{name}", meta(pod, "uid")).as_str().into()
+        let name = volume["name"].text();
+        format!("{PODS}/{}/volumes/kubernetes.io~{kind}/{name}", pod.uid()).as_str().into()
     };
     let failed = |error: &str| error.to_lowercase();
     if volume["hostPath"].is_object() {
-        let host = text(&volume["hostPath"], "path");
+        let host = volume["hostPath"]["path"].text();
         let place = path::normal(b"/", host);
         let is_there = files.exists(&place);
         let checked = |is_so: bool, what: &str| match is_so {
             true => Ok(()),
             false => Err(format!("hostPath type check failed: {host} is not a {what}")),
         };
-        match text(&volume["hostPath"], "type") {
+        match volume["hostPath"]["type"].text() {
             "Directory" => checked(files.is_dir(&place), "directory")?,
             "File" => checked(is_there && !files.is_dir(&place), "file")?,
             "FileOrCreate" if !is_there => {
@@ -92,7 +84,7 @@ async fn place(
         if !source.is_object() {
             continue;
         }
-        let name = text(source, name_field);
+        let name = source[name_field].text();
         let data = data(api, pod, kind, name).await;
         let data = match data {
             Err(_) if source["optional"] == true => Vec::new(),
@@ -100,11 +92,11 @@ async fn place(
         };
         let place = own(kind);
         files.make_dirs(&place, User::ROOT).map_err(failed)?;
-        let items: Vec<&Value> = list(source, "items").collect();
+        let items: Vec<&Value> = source["items"].items().iter().collect();
         for (key, bytes) in data {
             let item = items.iter().find(|item| item["key"] == key.as_str());
             let file = match item {
-                Some(item) => text(item, "path"),
+                Some(item) => item["path"].text(),
                 None if items.is_empty() => &key,
                 None => continue,
             };
@@ -117,7 +109,7 @@ async fn place(
     if volume["projected"].is_object() {
         let place = own("projected");
         files.make_dirs(&place, User::ROOT).map_err(failed)?;
-        for source in list(&volume["projected"], "sources") {
+        for source in volume["projected"]["sources"].items() {
             for (file, bytes) in projected(api, pod, source).await? {
                 let file = path::join(&place, file);
                 files.make_dirs(path::parent(&file), User::ROOT).map_err(failed)?;
@@ -138,15 +130,17 @@ async fn projected(
     source: &Value,
 ) -> Result<Vec<(String, Vec<u8>)>, String> {
     let renamed = |items: &Value, key: &str| {
-        let item = list(items, "items")
+        let item = items["items"]
+            .items()
+            .iter()
             .find(|item| item["key"] == key)
-            .map(|item| text(item, "path").to_string());
+            .map(|item| item["path"].text().to_string());
         item.or_else(|| items["items"].is_null().then(|| key.into()))
     };
     for (field, kind) in [("configMap", "configmap"), ("secret", "secret")] {
         let from = &source[field];
         if from.is_object() {
-            let data = match data(api, pod, kind, text(from, "name")).await {
+            let data = match data(api, pod, kind, from["name"].text()).await {
                 Err(_) if from["optional"] == true => Vec::new(),
                 data => data?,
             };
@@ -156,17 +150,17 @@ async fn projected(
         }
     }
     if source["downwardAPI"].is_object() {
-        let items = list(&source["downwardAPI"], "items");
+        let items = source["downwardAPI"]["items"].items().iter();
         let file = |item: &Value| {
-            let value = field(pod, text(&item["fieldRef"], "fieldPath"));
-            (text(item, "path").to_string(), value.into_bytes())
+            let value = field(pod, item["fieldRef"]["fieldPath"].text());
+            (item["path"].text().to_string(), value.into_bytes())
         };
         return Ok(items.map(file).collect());
     }
     let wish = &source["serviceAccountToken"];
     if wish.is_object() {
         let account =
-            Some(text(&pod["spec"], "serviceAccountName")).filter(|name| !name.is_empty());
+            Some(pod["spec"]["serviceAccountName"].text()).filter(|name| !name.is_empty());
         let account = account.unwrap_or("default");
         let request = serde_json::json!({
             "apiVersion": "authentication.k8s.io/v1",
@@ -174,17 +168,15 @@ async fn projected(
             "spec": {
                 "expirationSeconds": wish["expirationSeconds"],
                 "boundObjectRef": {
-                    "apiVersion": "v1", "kind": "Pod", "name": meta(pod, "name"), "uid": meta(pod, "uid"),
+                    "apiVersion": "v1", "kind": "Pod", "name": pod.name(), "uid": pod.uid(),
                 },
             },
         });
-        let target = format!(
-            "/api/v1/namespaces/{}/serviceaccounts/{account}/token",
-            meta(pod, "namespace")
-        );
+        let target =
+            format!("/api/v1/namespaces/{}/serviceaccounts/{account}/token", pod.namespace());
         let made = api.create(&target, &request).await;
         let made = made.map_err(|status| format!("failed to fetch token: {}", status.message))?;
-        return Ok(vec![(text(wish, "path").into(), text(&made["status"], "token").into())]);
+        return Ok(vec![(wish["path"].text().into(), made["status"]["token"].text().into())]);
     }
     let kind = source.as_object().into_iter().flatten().map(|(kind, _)| kind).next();
     Err(format!("{}: not in this lab", kind.map_or("a source without a kind", String::as_str)))
@@ -197,7 +189,7 @@ async fn data(
     kind: &str,
     name: &str,
 ) -> Result<Vec<(String, Vec<u8>)>, String> {
-    let path = format!("/api/v1/namespaces/{}/{kind}s/{name}", meta(pod, "namespace"));
+    let path = format!("/api/v1/namespaces/{}/{kind}s/{name}", pod.namespace());
     let object = api.get(&path).await.map_err(|status| match status.code {
         404 => format!("{kind} \"{name}\" not found"),
         _ => status.message,
@@ -206,11 +198,11 @@ async fn data(
     let decoded = |text: &str| proto::base64::decode_padded(text).unwrap_or_default();
     let mut all: Vec<(String, Vec<u8>)> = Vec::new();
     for (key, value) in entries("data") {
-        let value = value.as_str().unwrap_or_default();
+        let value = value.text();
         all.push((key, if kind == "secret" { decoded(value) } else { value.as_bytes().to_vec() }));
     }
     for (key, value) in entries("binaryData") {
-        all.push((key, decoded(value.as_str().unwrap_or_default())));
+        all.push((key, decoded(value.text())));
     }
     Ok(all)
 }
@@ -221,30 +213,30 @@ pub(crate) fn mounts(
     container: &Value,
 ) -> Result<Vec<Mount>, Lacking> {
     let mount = |wish: &Value| {
-        let name = text(wish, "name");
+        let name = wish["name"].text();
         let Some((_, place)) = volumes.iter().find(|(known, _)| known == name) else {
             return lacking(
                 "CreateContainerConfigError",
                 format!(
                     "cannot find volume \"{name}\" to mount into container \"{}\"",
-                    text(container, "name")
+                    container["name"].text()
                 ),
             );
         };
-        let outside = match text(wish, "subPath") {
+        let outside = match wish["subPath"].text() {
             "" => place.clone(),
             inner => path::join(place, inner),
         };
-        Ok(Mount { inside: path::normal(b"/", text(wish, "mountPath")), outside })
+        Ok(Mount { inside: path::normal(b"/", wish["mountPath"].text()), outside })
     };
-    list(container, "volumeMounts").map(mount).collect()
+    container["volumeMounts"].items().iter().map(mount).collect()
 }
 
 /// The host name of a pod's containers.
 pub(crate) fn host_name(kernel: &dyn Kernel, pod: &Value) -> String {
-    match text(&pod["spec"], "hostname") {
+    match pod["spec"]["hostname"].text() {
         _ if pod["spec"]["hostNetwork"] == true => kernel.name().into(),
-        "" => meta(pod, "name").into(),
+        "" => pod.name().into(),
         own => own.into(),
     }
 }
@@ -270,7 +262,7 @@ pub(crate) fn hosts(kernel: &dyn Kernel, pod: &Value, ip: &str) -> Option<Mount>
             )
         }
     };
-    let place = format!("{PODS}/{}/etc-hosts", meta(pod, "uid"));
+    let place = format!("{PODS}/{}/etc-hosts", pod.uid());
     files.make_dirs(path::parent(place.as_bytes()), User::ROOT).ok()?;
     files.write(place.as_bytes(), text.as_bytes(), User::ROOT).ok()?;
     Some(Mount { inside: HOSTS.into(), outside: place.as_str().into() })
@@ -280,14 +272,14 @@ pub(crate) fn hosts(kernel: &dyn Kernel, pod: &Value, ip: &str) -> Option<Mount>
 pub(crate) async fn env(api: &Api, pod: &Value, container: &Value) -> Result<Env, Lacking> {
     const REASON: &str = "CreateContainerConfigError";
     let mut env = Env::new();
-    for source in list(container, "envFrom") {
-        let prefix = text(source, "prefix");
+    for source in container["envFrom"].items() {
+        let prefix = source["prefix"].text();
         for (field, kind) in [("configMapRef", "configmap"), ("secretRef", "secret")] {
             let from = &source[field];
             if !from.is_object() {
                 continue;
             }
-            match data(api, pod, kind, text(from, "name")).await {
+            match data(api, pod, kind, from["name"].text()).await {
                 Ok(data) => {
                     env.extend(
                         data.into_iter()
@@ -299,20 +291,20 @@ pub(crate) async fn env(api: &Api, pod: &Value, container: &Value) -> Result<Env
             }
         }
     }
-    for variable in list(container, "env") {
-        let (name, from) = (text(variable, "name"), &variable["valueFrom"]);
+    for variable in container["env"].items() {
+        let (name, from) = (variable["name"].text(), &variable["valueFrom"]);
         let mut value: Option<ByteString> =
-            Some(expanded(text(variable, "value"), &env).as_str().into());
+            Some(expanded(variable["value"].text(), &env).as_str().into());
         if from["fieldRef"].is_object() {
-            value = Some(field(pod, text(&from["fieldRef"], "fieldPath")).as_str().into());
+            value = Some(field(pod, from["fieldRef"]["fieldPath"].text()).as_str().into());
         }
         for (source, kind) in [("configMapKeyRef", "configmap"), ("secretKeyRef", "secret")] {
             let from = &from[source];
             if !from.is_object() {
                 continue;
             }
-            let (object, key) = (text(from, "name"), text(from, "key"));
-            let place = format!("{}/{object}", meta(pod, "namespace"));
+            let (object, key) = (from["name"].text(), from["key"].text());
+            let place = format!("{}/{object}", pod.namespace());
             let found = match data(api, pod, kind, object).await {
                 Ok(data) => {
                     let found = data
@@ -342,7 +334,7 @@ fn field(pod: &Value, path: &str) -> String {
         None => (path, None),
     };
     let at = path.split('.').chain(key).fold(pod, |at, part| &at[part]);
-    at.as_str().unwrap_or_default().into()
+    at.text().into()
 }
 
 /// Expands `$(NAME)` references, leaving unknown ones unchanged.

@@ -8,6 +8,7 @@ use serde_json::Value;
 use super::parse::parse;
 use super::show::{go_text, type_name};
 use super::{Node, Param};
+use crate::ResourceExt;
 use crate::json;
 
 /// The results of one step: parts of the object, or literals from the template.
@@ -213,7 +214,7 @@ fn children(value: Cow<'_, Value>) -> Found<'_> {
             fields.into_iter().map(|(_, v)| Cow::Owned(v)).collect()
         }
         value => {
-            let text = value.as_str().unwrap_or_default();
+            let text = value.text();
             text.bytes().map(|byte| Cow::Owned(Value::from(byte))).collect()
         }
     }

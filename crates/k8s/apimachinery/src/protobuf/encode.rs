@@ -5,6 +5,7 @@ use serde_json::{Map, Value};
 
 use super::wire::{put_block, put_number};
 use super::{PREFIX, json};
+use crate::ResourceExt;
 use crate::kinds::{Kind, Shape, Type, time};
 
 /// `runtime.Unknown` around the object.
@@ -38,18 +39,18 @@ fn message(of: &Type, fields: Option<&Map<String, Value>>) -> Vec<u8> {
 }
 
 fn put(out: &mut Vec<u8>, number: u32, shape: &Shape, value: &Value) {
-    let text = value.as_str().unwrap_or_default();
+    let text = value.text();
     match shape {
         Shape::Text(_) => put_block(out, number, text.as_bytes()),
         Shape::Bool => put_number(out, number, value.as_bool().unwrap_or_default().into()),
         Shape::Int32(_) | Shape::Int64(_) => {
-            put_number(out, number, value.as_i64().unwrap_or_default());
+            put_number(out, number, value.int());
         }
         Shape::Pointer(_) | Shape::Bytes if value.is_null() => {}
         Shape::Pointer(of) => put(out, number, of, value),
         Shape::Bytes => put_block(out, number, &decode_padded(text).unwrap_or_default()),
         Shape::List(of) => {
-            for item in value.as_array().into_iter().flatten() {
+            for item in value.items() {
                 put(out, number, of, item);
             }
         }
@@ -68,7 +69,7 @@ fn put(out: &mut Vec<u8>, number: u32, shape: &Shape, value: &Value) {
 /// The types that are messages.
 fn block(shape: &Shape, value: &Value) -> Vec<u8> {
     let mut out = Vec::new();
-    let text = value.as_str().unwrap_or_default();
+    let text = value.text();
     let mut moment = |moment: Result<time::Moment, String>| {
         if let Ok((seconds, nanos)) = moment {
             put_number(&mut out, 1, seconds);
@@ -85,7 +86,7 @@ fn block(shape: &Shape, value: &Value) -> Vec<u8> {
         Shape::Quantity => put_block(&mut out, 1, text.as_bytes()),
         Shape::IntOrString => {
             put_number(&mut out, 1, value.is_string().into());
-            put_number(&mut out, 2, value.as_i64().unwrap_or_default());
+            put_number(&mut out, 2, value.int());
             put_block(&mut out, 3, text.as_bytes());
         }
         Shape::Fields | Shape::Raw if value.is_null() => {}

@@ -5,7 +5,7 @@
 
 mod help;
 
-use apimachinery::{Value, kinds, protobuf, yaml};
+use apimachinery::{ResourceExt, Value, kinds, protobuf, yaml};
 use golang::cobra::suggestions;
 use golang::pflag::{FlagSet, Kind, Spec};
 use posix::{Process, ToolResult};
@@ -169,7 +169,7 @@ fn decode_json(bytes: &[u8], media: Media, is_short: bool) -> Result<Vec<u8>, St
 }
 
 fn summary(object: &Value) -> Vec<u8> {
-    let text = |name: &str| object[name].as_str().unwrap_or_default();
+    let text = |name: &str| object[name].text();
     format!("TypeMeta.APIVersion: {}\nTypeMeta.Kind: {}\n", text("apiVersion"), text("kind")).into()
 }
 
@@ -194,7 +194,7 @@ fn encode(flags: &FlagSet, bytes: &[u8]) -> Result<Vec<u8>, String> {
         }
     };
     let unread = |why: String| format!("error decoding from {media}: {why}");
-    let name = |name: &str| object[name].as_str().unwrap_or_default();
+    let name = |name: &str| object[name].text();
     let (version, kind) = (name("apiVersion"), name("kind"));
     for (missing, given) in [("Kind", kind), ("apiVersion", version)] {
         if given.is_empty() {

@@ -7,7 +7,7 @@
 use std::rc::Rc;
 use std::sync::LazyLock;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
 use super::{Attributes, User, What, rules};
 use crate::bootstrap;
@@ -28,7 +28,7 @@ pub(super) async fn decide(
             _ => {}
         }
     }
-    let mut rules = ROLE["rules"].as_array().into_iter().flatten();
+    let mut rules = ROLE["rules"].items().iter();
     rules
         .find(|rule| rules::allows(rule, attributes))
         .map(|_| String::new())
@@ -83,7 +83,7 @@ fn uses(value: &Value, plural: &str, name: &str) -> bool {
     let refers = |field: &str, of: &Value| match (plural, field) {
         ("secrets", "secretName") => of == name,
         ("secrets", "secret" | "secretRef" | "secretKeyRef" | "imagePullSecrets") => {
-            of["name"] == name || of.as_array().into_iter().flatten().any(|it| it["name"] == name)
+            of["name"] == name || of.items().iter().any(|it| it["name"] == name)
         }
         ("configmaps", "configMap" | "configMapRef" | "configMapKeyRef") => of["name"] == name,
         _ => false,

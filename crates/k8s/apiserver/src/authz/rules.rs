@@ -4,7 +4,7 @@
 
 use std::rc::Rc;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
 use super::{ALL, Attributes, User, What};
 use crate::registry::Resource;
@@ -14,17 +14,9 @@ use crate::storage::Stored;
 const GROUP: &str = "rbac.authorization.k8s.io";
 const CONTROLLERS: &str = "system:kube-controller-manager";
 
-fn text(value: &Value) -> &str {
-    value.as_str().unwrap_or_default()
-}
-
-fn items(value: &Value) -> impl Iterator<Item = &Value> {
-    value.as_array().into_iter().flatten()
-}
-
 /// Whether a list contains one of these words or the wildcard.
 fn has(list: &Value, words: &[&str]) -> bool {
-    items(list).map(text).any(|own| own == ALL || words.contains(&own))
+    list.items().iter().map(Value::text).any(|own| own == ALL || words.contains(&own))
 }
 
 /// `RuleAllows`.
@@ -33,7 +25,7 @@ pub(super) fn allows(rule: &Value, attributes: &Attributes) -> bool {
         return false;
     }
     match &attributes.what {
-        What::Path(path) => items(&rule["nonResourceURLs"]).map(text).any(|own| {
+        What::Path(path) => rule["nonResourceURLs"].items().iter().map(Value::text).any(|own| {
             own == path || own.strip_suffix('*').is_some_and(|begins| path.starts_with(begins))
         }),
         What::Objects(target) => {
@@ -43,7 +35,7 @@ pub(super) fn allows(rule: &Value, attributes: &Attributes) -> bool {
             let name = target.name.as_deref().unwrap_or_default();
             has(&rule["apiGroups"], &[&target.group])
                 && has(&rule["resources"], &[&resource, of_all.as_deref().unwrap_or(&resource)])
-                && (items(names).next().is_none() || items(names).any(|own| own == name))
+                && (names.items().is_empty() || names.items().iter().any(|own| own == name))
         }
     }
 }
@@ -79,12 +71,12 @@ fn readable(stored: &Rc<Stored>) -> Option<&Value> {
 
 /// The description of a subject, if it matches the user.
 fn meant(subject: &Value, namespace: &str, user: &User) -> Option<String> {
-    let name = text(&subject["name"]);
-    match text(&subject["kind"]) {
+    let name = subject["name"].text();
+    match subject["kind"].text() {
         "User" => (user.name == name).then(|| format!("User \"{name}\"")),
         "Group" => user.is_in(name).then(|| format!("Group \"{name}\"")),
         "ServiceAccount" => {
-            let own = text(&subject["namespace"]);
+            let own = subject["namespace"].text();
             let namespace = if own.is_empty() { namespace } else { own };
             let account = user.name.strip_prefix("system:serviceaccount:");
             let is_own = account.and_then(|it| it.split_once(':')) == Some((namespace, name));
@@ -115,21 +107,21 @@ pub(super) async fn decide(
     let bindings = everywhere.map(|it| ("", it)).chain(own.map(|it| (inside, it)));
     let mut errors = Vec::new();
     for (namespace, binding) in bindings {
-        let mut subjects = items(&binding["subjects"]);
+        let mut subjects = binding["subjects"].items().iter();
         let Some(subject) = subjects.find_map(|it| meant(it, namespace, user)) else { continue };
-        let (kind, name) = (text(&binding["roleRef"]["kind"]), &binding["roleRef"]["name"]);
+        let (kind, name) = (binding["roleRef"]["kind"].text(), &binding["roleRef"]["name"]);
         let role = match kind {
-            "Role" => roles.get(server, &format!("{namespace}/{}", text(name))),
-            _ => cluster_roles.get(server, text(name)),
+            "Role" => roles.get(server, &format!("{namespace}/{}", name.text())),
+            _ => cluster_roles.get(server, name.text()),
         };
         let Some(role) = role.as_ref().and_then(readable) else {
             errors.push(format!("{}s.{GROUP} {name} not found", kind.to_lowercase()));
             continue;
         };
-        if !items(&role["rules"]).any(|rule| allows(rule, attributes)) {
+        if !role["rules"].items().iter().any(|rule| allows(rule, attributes)) {
             continue;
         }
-        let own = text(&binding["metadata"]["name"]);
+        let own = binding.name();
         let binding = match namespace.is_empty() {
             true => format!("ClusterRoleBinding \"{own}\""),
             false => format!("RoleBinding \"{own}/{namespace}\""),

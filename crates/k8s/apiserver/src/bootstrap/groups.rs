@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
 use super::{Job, OWN, create};
@@ -61,8 +61,8 @@ fn service(name: &str, [of_group, of_version]: [i64; 2], managed: &str) -> Value
 /// `v1.stable.example.com` for each served version of a CRD.
 fn names(definition: &Value) -> Vec<String> {
     let spec = &definition["spec"];
-    let group = spec["group"].as_str().unwrap_or_default();
-    let versions = spec["versions"].as_array().into_iter().flatten();
+    let group = spec["group"].text();
+    let versions = spec["versions"].items().iter();
     let versions = versions.filter(|version| version["served"] == true);
     let versions = versions.filter_map(|version| version["name"].as_str());
     versions.map(|version| format!("{version}.{group}")).collect()

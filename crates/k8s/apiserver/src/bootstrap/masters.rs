@@ -6,8 +6,8 @@
 
 use std::collections::BTreeSet;
 
-use apimachinery::Value;
 use apimachinery::status::Status;
+use apimachinery::{ResourceExt, Value};
 use bytes::Bytes;
 use proto::etcdserverpb::RangeRequest;
 use serde_json::json;
@@ -42,7 +42,7 @@ async fn reconcile_identity(server: &std::rc::Rc<Server>, port: u16) -> Outcome<
             Some("Service") => ("", "services"),
             _ => continue,
         };
-        let meta = |field: &str| object["metadata"][field].as_str().unwrap_or_default();
+        let meta = |field: &str| object.meta_text(field);
         let Some(resource) = server.registry.get(group, "v1", plural) else { continue };
         let place = ObjectRef {
             server,

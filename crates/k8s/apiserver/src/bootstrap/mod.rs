@@ -14,8 +14,8 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 use std::task::Poll;
 
-use apimachinery::Value;
 use apimachinery::resources::of_kind;
+use apimachinery::{ResourceExt, Value};
 use golang::time::iso8601_ms;
 use posix::{Kernel, LocalFuture};
 use proto::http::{self, Header};
@@ -110,11 +110,10 @@ async fn all(server: &Rc<Server>, jobs: Vec<Job>) {
 }
 
 async fn create(server: &Rc<Server>, manager: &str, object: Value) {
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_string();
-    let (kind, meta) = (text(&object["kind"]), &object["metadata"]);
-    let Some(of) = of_kind(&text(&object["apiVersion"]), &kind) else { return };
+    let (kind, meta) = (object["kind"].string(), &object["metadata"]);
+    let Some(of) = of_kind(object["apiVersion"].text(), &kind) else { return };
     let Some(resource) = server.registry.get(&of.group, &of.version, &of.plural) else { return };
-    let (name, namespace) = (text(&meta["name"]), meta["namespace"].as_str().map(String::from));
+    let (name, namespace) = (meta["name"].string(), meta["namespace"].as_str().map(String::from));
     let place = |subresource| ObjectRef {
         server,
         resource: &resource,
@@ -124,7 +123,7 @@ async fn create(server: &Rc<Server>, manager: &str, object: Value) {
     };
     let (by, conditions) = match kind.as_str() {
         "FlowSchema" => {
-            let level = text(&object["spec"]["priorityLevelConfiguration"]["name"]);
+            let level = object["spec"]["priorityLevelConfiguration"]["name"].string();
             let message = format!(
                 "This FlowSchema references the PriorityLevelConfiguration object named \"{level}\" and it exists"
             );

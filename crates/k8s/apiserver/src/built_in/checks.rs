@@ -5,7 +5,7 @@
 
 use apimachinery::cron::Schedule;
 use apimachinery::selector::{Selector, names};
-use apimachinery::{Value, kinds::quantity};
+use apimachinery::{ResourceExt, Value, kinds::quantity};
 use golang::quote::quote;
 use serde_json::json;
 
@@ -20,8 +20,8 @@ const PROTOCOLS: [&str; 3] = ["SCTP", "TCP", "UDP"];
 
 /// Validates an object's name. Most kinds require a DNS subdomain.
 pub(crate) fn name(object: &Value, name: &str) -> Vec<String> {
-    let kind = object["kind"].as_str().unwrap_or_default();
-    match (object["apiVersion"].as_str().unwrap_or_default(), kind) {
+    let kind = object["kind"].text();
+    match (object["apiVersion"].text(), kind) {
         ("v1", "Namespace" | "Service") => names::label(name),
         ("rbac.authorization.k8s.io/v1" | "apiregistration.k8s.io/v1", _) => segment(name),
         _ => names::subdomain(name),
@@ -42,7 +42,7 @@ fn segment(name: &str) -> Vec<String> {
 pub(super) fn check(object: &Value, before: Option<&Value>) -> Vec<Cause> {
     let mut causes = Causes(Vec::new());
     let spec = &object["spec"];
-    let kind = object["kind"].as_str().unwrap_or_default();
+    let kind = object["kind"].text();
     match kind {
         "ConfigMap" | "Secret" => data(object, before, &mut causes),
         "Pod" => {
@@ -63,7 +63,7 @@ pub(super) fn check(object: &Value, before: Option<&Value>) -> Vec<Cause> {
             job_template(&spec["template"], "spec.template", &mut causes);
         }
         "CronJob" => {
-            let schedule = spec["schedule"].as_str().unwrap_or_default();
+            let schedule = spec["schedule"].text();
             if schedule.is_empty() {
                 causes.required("spec.schedule", "");
             } else if let Err(why) = Schedule::parse(schedule) {
@@ -80,7 +80,7 @@ pub(super) fn check(object: &Value, before: Option<&Value>) -> Vec<Cause> {
             let known: &[&str] =
                 if kind == "RoleBinding" { &["Role", "ClusterRole"] } else { &["ClusterRole"] };
             causes.one_of(&object["roleRef"]["kind"], "roleRef.kind", known);
-            if object["roleRef"]["name"].as_str().unwrap_or_default().is_empty() {
+            if object["roleRef"]["name"].text().is_empty() {
                 causes.required("roleRef.name", "");
             }
         }
@@ -155,7 +155,7 @@ impl Causes {
     }
 
     pub(super) fn one_of(&mut self, value: &Value, field: &str, known: &[&str]) {
-        let given = value.as_str().unwrap_or_default();
+        let given = value.text();
         if given.is_empty() {
             self.required(field, "");
         } else if !known.contains(&given) {
@@ -171,7 +171,7 @@ impl Causes {
     }
 
     pub(super) fn port(&mut self, value: &Value, field: &str) {
-        if !(1..=65_535).contains(&value.as_i64().unwrap_or(0)) {
+        if !(1..=65_535).contains(&value.int()) {
             self.invalid(field, value, PORT);
         }
     }
@@ -182,7 +182,7 @@ impl Causes {
 
     /// Validates a container, volume or port name: a DNS label that must be unique.
     pub(super) fn label<'v>(&mut self, value: &'v Value, field: &str, seen: &mut Vec<&'v str>) {
-        let name = value.as_str().unwrap_or_default();
+        let name = value.text();
         if name.is_empty() {
             return self.required(field, "");
         }
@@ -232,7 +232,7 @@ fn data(object: &Value, before: Option<&Value>, causes: &mut Causes) {
         let message = format!("Too long: may not be more than {DATA_BYTES_MAX} bytes");
         causes.0.push(Cause { reason: "FieldValueTooLong", field: field.into(), message });
     }
-    let needs: &[&str] = match object["type"].as_str().unwrap_or_default() {
+    let needs: &[&str] = match object["type"].text() {
         "kubernetes.io/tls" => &["tls.crt", "tls.key"],
         "kubernetes.io/dockerconfigjson" => &[".dockerconfigjson"],
         "kubernetes.io/dockercfg" => &[".dockercfg"],
@@ -308,7 +308,7 @@ fn workload(kind: &str, spec: &Value, causes: &mut Causes) {
         let of = if kind == "ReplicaSet" { "deployment".into() } else { kind.to_lowercase() };
         causes.invalid("spec.selector", own, &format!("empty selector is invalid for {of}"));
     }
-    let labels = &spec["template"]["metadata"]["labels"];
+    let labels = spec["template"].labels();
     match Selector::of(&selector) {
         Err(_) => causes.invalid("spec.selector", own, "invalid label selector"),
         Ok(selector) if !own.is_null() && !is_empty && !selector.matches(labels) => {
@@ -317,11 +317,11 @@ fn workload(kind: &str, spec: &Value, causes: &mut Causes) {
         }
         Ok(_) => {}
     }
-    let claims = spec["volumeClaimTemplates"].as_array().into_iter().flatten();
+    let claims = spec["volumeClaimTemplates"].items().iter();
     let claims: Vec<&str> = claims.filter_map(|claim| claim["metadata"]["name"].as_str()).collect();
     let pod = &spec["template"]["spec"];
     super::templates::check(pod, "spec.template.spec", &claims, causes);
-    if ["OnFailure", "Never"].contains(&pod["restartPolicy"].as_str().unwrap_or_default()) {
+    if ["OnFailure", "Never"].contains(&pod["restartPolicy"].text()) {
         causes.one_of(&pod["restartPolicy"], "spec.template.spec.restartPolicy", &["Always"]);
     }
     if kind == "Deployment" {
@@ -350,8 +350,8 @@ fn job_template(template: &Value, path: &str, causes: &mut Causes) {
 }
 
 fn service(spec: &Value, before: Option<&Value>, causes: &mut Causes) {
-    let kind = spec["type"].as_str().unwrap_or_default();
-    let ports: &[Value] = spec["ports"].as_array().map_or(&[], Vec::as_slice);
+    let kind = spec["type"].text();
+    let ports: &[Value] = spec["ports"].items();
     let is_headless = spec["clusterIP"] == "None";
     if ports.is_empty() && !is_headless && kind != "ExternalName" {
         causes.required("spec.ports", "");
@@ -364,7 +364,7 @@ fn service(spec: &Value, before: Option<&Value>, causes: &mut Causes) {
     let (mut seen, mut taken) = (Vec::new(), Vec::new());
     for (at, port) in ports.iter().enumerate() {
         let path = format!("spec.ports[{at}]");
-        if ports.len() > 1 || !port["name"].as_str().unwrap_or_default().is_empty() {
+        if ports.len() > 1 || !port["name"].text().is_empty() {
             causes.label(&port["name"], &format!("{path}.name"), &mut seen);
         }
         causes.port(&port["port"], &format!("{path}.port"));
@@ -380,7 +380,7 @@ fn service(spec: &Value, before: Option<&Value>, causes: &mut Causes) {
         }
         taken.push(key);
     }
-    if kind == "ExternalName" && spec["externalName"].as_str().unwrap_or_default().is_empty() {
+    if kind == "ExternalName" && spec["externalName"].text().is_empty() {
         causes.required("spec.externalName", "");
     }
     let is_changed = |old: &&Value| {
@@ -394,7 +394,7 @@ fn service(spec: &Value, before: Option<&Value>, causes: &mut Causes) {
 }
 
 fn rules(rules: &Value, is_namespaced: bool, causes: &mut Causes) {
-    for (at, rule) in rules.as_array().into_iter().flatten().enumerate() {
+    for (at, rule) in rules.items().iter().enumerate() {
         let path = format!("rules[{at}]");
         let is_empty = |field: &str| rule[field].as_array().is_none_or(Vec::is_empty);
         if is_empty("verbs") {

@@ -3,7 +3,7 @@
 //! Most are in tables; those that depend on other fields are code. Left out: cloud-specific
 //! volumes.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use serde_json::{Map, json};
 
 /// Kind, path and value. A path only follows fields that exist. `[]` means each item, and `|`
@@ -123,7 +123,7 @@ lifecycle.postStart|preStop.httpGet.scheme "HTTP"
 const CONTAINERS: [&str; 3] = ["containers", "initContainers", "ephemeralContainers"];
 
 pub(super) fn fill(object: &mut Value) {
-    let kind = object["kind"].as_str().unwrap_or_default().to_string();
+    let kind = object["kind"].string();
     if kind.ends_with("WebhookConfiguration") {
         put_all(object, OF_WEBHOOKS.lines());
     }
@@ -168,7 +168,7 @@ pub(super) fn fill(object: &mut Value) {
         }
         "StatefulSet" => {
             let strategy = &mut object["spec"]["updateStrategy"];
-            let is_bare = strategy["type"].as_str().unwrap_or_default().is_empty();
+            let is_bare = strategy["type"].text().is_empty();
             put(strategy, "type", &"RollingUpdate".into());
             if is_bare || !strategy["rollingUpdate"].is_null() {
                 rolling(strategy, &json!({ "partition": 0, "maxUnavailable": 1 }));
@@ -190,7 +190,7 @@ pub(super) fn fill(object: &mut Value) {
         "RoleBinding" | "ClusterRoleBinding" => {
             let subjects = object.get_mut("subjects").and_then(Value::as_array_mut);
             for subject in subjects.into_iter().flatten() {
-                if ["User", "Group"].contains(&subject["kind"].as_str().unwrap_or_default()) {
+                if ["User", "Group"].contains(&subject["kind"].text()) {
                     put(subject, "apiGroup", &"rbac.authorization.k8s.io".into());
                 }
             }
@@ -284,7 +284,7 @@ fn pod_spec(spec: &mut Value) {
             volume["emptyDir"] = json!({});
         }
         if let Some(image) = volume.get_mut("image") {
-            let policy = pull_policy(image["reference"].as_str().unwrap_or_default());
+            let policy = pull_policy(image["reference"].text());
             put(image, "pullPolicy", &policy.into());
         }
     }
@@ -352,7 +352,7 @@ fn service(object: &mut Value) {
     } else if let Some(fields) = spec.as_object_mut() {
         fields.remove("sessionAffinityConfig");
     }
-    let kind = spec["type"].as_str().unwrap_or_default().to_string();
+    let kind = spec["type"].string();
     let is_outside = ["NodePort", "LoadBalancer"].contains(&kind.as_str());
     if is_outside || (kind == "ClusterIP" && !is_unset(spec.get("externalIPs"))) {
         put(spec, "externalTrafficPolicy", &"Cluster".into());

@@ -10,7 +10,7 @@ mod pods;
 mod services;
 mod templates;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use proto::etcdserverpb::RangeRequest;
 use serde_json::json;
 
@@ -61,7 +61,7 @@ pub(crate) fn fill(object: &mut Value) {
         && let Some(texts) = object["stringData"].as_object().cloned()
     {
         for (name, text) in texts {
-            let bytes = text.as_str().unwrap_or_default().as_bytes();
+            let bytes = text.text().as_bytes();
             object["data"][name] = proto::base64::encode_padded(bytes).into();
         }
         object.as_object_mut().map(|fields| fields.remove("stringData"));
@@ -71,7 +71,7 @@ pub(crate) fn fill(object: &mut Value) {
 
 /// Runs admission and sets the initial values of a new object. May reject it.
 pub(crate) async fn admit(place: &ObjectRef<'_>, object: &mut Value) -> Outcome<()> {
-    let kind = object["kind"].as_str().unwrap_or_default().to_string();
+    let kind = object["kind"].string();
     if !has_generation(&kind) {
         meta::of(object).remove("generation");
     }
@@ -121,7 +121,7 @@ pub(crate) fn revise(
     before: &Value,
     object: &mut Value,
 ) -> Result<(), Cause> {
-    match object["kind"].as_str().unwrap_or_default() {
+    match object["kind"].text() {
         "Service" => services::revise(place, before, object),
         "DaemonSet" => {
             let count = &before["metadata"]["annotations"][TEMPLATE_GENERATION];
@@ -184,7 +184,7 @@ fn select_own(job: &mut Value) {
 async fn default_class(server: &Server) -> Outcome<Option<Value>> {
     let classes = all(server, "storage.k8s.io", "storageclasses").await?;
     let is_default = |class: &&Value| {
-        let annotations = &class["metadata"]["annotations"];
+        let annotations = class.annotations();
         annotations["storageclass.kubernetes.io/is-default-class"] == "true"
     };
     let newest = |class: &&Value| class["metadata"]["creationTimestamp"].as_str().map(String::from);

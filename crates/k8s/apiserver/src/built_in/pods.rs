@@ -5,7 +5,7 @@
 //! exist, since the controller manager would create it.
 
 use apimachinery::kinds::quantity;
-use apimachinery::{Value, status::Status};
+use apimachinery::{ResourceExt, Value, status::Status};
 use serde_json::json;
 
 use super::defaults::containers;
@@ -135,7 +135,7 @@ async fn priority(place: &ObjectRef<'_>, pod: &mut Value) -> Outcome<()> {
         },
     };
     let class = class.unwrap_or(Value::Null);
-    let value = class["value"].as_i64().unwrap_or(0);
+    let value = class["value"].int();
     let policy = class["preemptionPolicy"].as_str().unwrap_or("PreemptLowerPriority");
     let given = pod["spec"].get("priority").and_then(Value::as_i64);
     if let Some(given) = given.filter(|given| *given != value) {

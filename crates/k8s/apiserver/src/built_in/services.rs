@@ -8,7 +8,7 @@
 use core::net::Ipv4Addr;
 use std::collections::BTreeSet;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use proto::base64::encode_padded;
 use serde_json::json;
 
@@ -181,7 +181,7 @@ pub(super) fn ports(
 
 /// The node ports that a service has.
 fn of(service: &Value) -> impl Iterator<Item = i64> {
-    let ports = service["spec"]["ports"].as_array().into_iter().flatten();
+    let ports = service["spec"]["ports"].items().iter();
     ports.filter_map(|port| port["nodePort"].as_i64()).filter(|port| *port != 0)
 }
 
@@ -205,7 +205,7 @@ pub(super) fn revise(
     for port in new.get_mut("ports").and_then(Value::as_array_mut).into_iter().flatten() {
         let same =
             |own: &&Value| own["port"] == port["port"] && own["protocol"] == port["protocol"];
-        let same = old["ports"].as_array().into_iter().flatten().find(same);
+        let same = old["ports"].items().iter().find(same);
         let kept = same.and_then(|own| own.get("nodePort")).filter(|_| is_outside);
         if let Some(kept) = kept.filter(|_| port.get("nodePort").is_none()) {
             port["nodePort"] = kept.clone();
@@ -216,7 +216,7 @@ pub(super) fn revise(
 
 /// Releases the IP and ports of a service that was deleted or could not be created.
 pub(super) async fn end(place: &ObjectRef<'_>, service: &Value) {
-    let address = service["spec"]["clusterIP"].as_str().unwrap_or_default();
+    let address = service["spec"]["clusterIP"].text();
     let addresses = place.server.registry.get("networking.k8s.io", "v1", "ipaddresses");
     if let Some(resource) = addresses.filter(|_| is_in_range(address)) {
         let place = ObjectRef {
@@ -266,7 +266,7 @@ async fn write_ports(server: &Server, taken: impl Iterator<Item = i64>) -> Outco
     let is_same = there
         .as_ref()
         .and_then(|there| there.object.as_ref().ok())
-        .is_some_and(|there| there["data"].as_str().unwrap_or_default() == object["data"]);
+        .is_some_and(|there| there["data"].text() == object["data"]);
     if is_same {
         return Ok(());
     }

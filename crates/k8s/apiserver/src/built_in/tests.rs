@@ -1,6 +1,6 @@
 //! Compares defaulting, admission and validation with a real API server.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
 use crate::tests::bench::Bench;
@@ -41,7 +41,7 @@ fn bench() -> Bench {
 /// Merges the managed fields of all managers, except those of subresources.
 fn own_fields(object: &mut Value) {
     let mut all = json!({});
-    for entry in object["metadata"]["managedFields"].as_array().into_iter().flatten() {
+    for entry in object["metadata"]["managedFields"].items() {
         if entry["subresource"].is_null() {
             apimachinery::patch::merge(&mut all, &entry["fieldsV1"]);
         }
@@ -108,10 +108,9 @@ fn pod_admission_matches_a_real_server() {
         let mut own = bench.object(&key);
         for object in [&mut real, &mut own] {
             own_fields(object);
-            let name =
-                object["spec"]["volumes"].as_array().into_iter().flatten().find_map(|volume| {
-                    volume["name"].as_str().filter(|name| name.starts_with("kube-api-access-"))
-                });
+            let name = object["spec"]["volumes"].items().iter().find_map(|volume| {
+                volume["name"].as_str().filter(|name| name.starts_with("kube-api-access-"))
+            });
             let text = object.to_string().replace(name.unwrap_or("kube-api-access-"), "TOKEN");
             *object = serde_json::from_str(&text).unwrap();
             object["status"] = object["status"]["qosClass"].clone();

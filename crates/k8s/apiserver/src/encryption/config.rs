@@ -3,7 +3,7 @@
 //!
 //! Left out: `kms`, which needs an external plugin and is reported as unsupported.
 
-use apimachinery::{Value, yaml};
+use apimachinery::{ResourceExt, Value, yaml};
 use golang::json::{Object, array, string};
 use golang::quote::quote;
 use proto::base64::decode_padded;
@@ -78,14 +78,6 @@ pub(super) fn parse(name: &str, text: &str) -> Result<Vec<Rule>, String> {
     build(&config).map_err(building)
 }
 
-fn items(value: &Value) -> impl Iterator<Item = &Value> {
-    value.as_array().into_iter().flatten()
-}
-
-fn text(value: &Value) -> &str {
-    value.as_str().unwrap_or_default()
-}
-
 fn check_type(config: &Value, whole: &str) -> Result<(), String> {
     if !config.is_object() && !config.is_null() {
         let kind = match config {
@@ -100,7 +92,7 @@ fn check_type(config: &Value, whole: &str) -> Result<(), String> {
              \"json:\\\"kind,omitempty\\\"\" }}"
         ));
     }
-    let (kind, version) = (text(&config["kind"]), text(&config["apiVersion"]));
+    let (kind, version) = (config["kind"].text(), config["apiVersion"].text());
     match (kind, version) {
         ("EncryptionConfiguration", "apiserver.config.k8s.io/v1") | ("EncryptionConfig", "v1") => {}
         ("", _) => return Err(format!("Object 'Kind' is missing in '{whole}'")),
@@ -111,7 +103,7 @@ fn check_type(config: &Value, whole: &str) -> Result<(), String> {
             ));
         }
     }
-    for entry in items(&config["resources"]) {
+    for entry in config["resources"].items() {
         for (field, kind) in
             [("resources", "[]string"), ("providers", "[]v1.ProviderConfiguration")]
         {
@@ -134,16 +126,16 @@ fn unknown_fields(config: &Value) -> Vec<String> {
         unknown.extend(fields.map(|name| format!("{path}{name}")));
     };
     look(config, "", &["apiVersion", "kind", "resources"]);
-    for (at, entry) in items(&config["resources"]).enumerate() {
+    for (at, entry) in config["resources"].items().iter().enumerate() {
         let path = format!("resources[{at}].");
         look(entry, &path, &["resources", "providers"]);
-        for (at, provider) in items(&entry["providers"]).enumerate() {
+        for (at, provider) in entry["providers"].items().iter().enumerate() {
             let path = format!("{path}providers[{at}].");
             look(provider, &path, &PROVIDERS.map(|(name, _, _)| name));
             for (name, _, _) in PROVIDERS.iter().filter(|(_, _, keys)| keys.is_some()) {
                 let path = format!("{path}{name}.");
                 look(&provider[*name], &path, &["keys"]);
-                for (at, key) in items(&provider[*name]["keys"]).enumerate() {
+                for (at, key) in provider[*name]["keys"].items().iter().enumerate() {
                     look(key, &format!("{path}keys[{at}]."), &["name", "secret"]);
                 }
             }
@@ -158,21 +150,21 @@ fn check(config: &Value) -> Vec<Cause> {
     let missing = |field: &str, what: &str| {
         Cause::required(field, &format!("at least one {what} is required"))
     };
-    if items(&config["resources"]).next().is_none() {
+    if config["resources"].items().is_empty() {
         return vec![missing("resources", "resources")];
     }
-    for (at, entry) in items(&config["resources"]).enumerate() {
+    for (at, entry) in config["resources"].items().iter().enumerate() {
         let (resources, providers) =
             (format!("resources[{at}].resources"), format!("resources[{at}].providers"));
-        let names: Vec<&str> = items(&entry["resources"]).map(text).collect();
+        let names: Vec<&str> = entry["resources"].items().iter().map(Value::text).collect();
         if names.is_empty() {
             causes.push(missing(&resources, &resources));
         }
         causes.extend(check_names(&names, &resources));
-        if items(&entry["providers"]).next().is_none() {
+        if entry["providers"].items().is_empty() {
             causes.push(missing(&providers, &providers));
         }
-        for (at, provider) in items(&entry["providers"]).enumerate() {
+        for (at, provider) in entry["providers"].items().iter().enumerate() {
             causes.extend(check_provider(provider, &format!("{providers}[{at}]")));
         }
     }
@@ -245,16 +237,16 @@ fn check_provider(provider: &Value, field: &str) -> Vec<Cause> {
     };
     let Some((_, lengths)) = cipher else { return Vec::new() };
     let (keys, field) = (&provider[*name]["keys"], format!("{field}.{name}.keys"));
-    if items(keys).next().is_none() {
+    if keys.items().is_empty() {
         return vec![Cause::required(&field, "at least one keys is required")];
     }
-    let each = items(keys).enumerate();
+    let each = keys.items().iter().enumerate();
     each.flat_map(|(at, key)| check_key(key, &format!("{field}[{at}]"), lengths)).collect()
 }
 
 fn check_key(key: &Value, field: &str, lengths: &[usize]) -> Vec<Cause> {
     let mut causes = Vec::new();
-    let (name, secret) = (text(&key["name"]), text(&key["secret"]));
+    let (name, secret) = (key["name"].text(), key["secret"].text());
     if name.is_empty() {
         let field = format!("{field}.name");
         causes.push(Cause::required(&field, "name is a mandatory field for a key"));
@@ -288,10 +280,12 @@ fn shown(provider: &Value) -> String {
             None => "{}".into(),
             Some(_) => {
                 let key = |key: &Value| {
-                    let named = Object::new().string("Name", text(&key["name"]));
-                    named.string("Secret", text(&key["secret"])).end()
+                    let named = Object::new().string("Name", key["name"].text());
+                    named.string("Secret", key["secret"].text()).end()
                 };
-                Object::new().raw("Keys", array(items(&given["keys"]).map(key).collect())).end()
+                Object::new()
+                    .raw("Keys", array(given["keys"].items().iter().map(key).collect()))
+                    .end()
             }
         };
         shown.raw(field, value)
@@ -308,18 +302,19 @@ fn parse_resource(name: &str) -> (String, String) {
 /// Builds the rules from a validated configuration.
 fn build(config: &Value) -> Result<Vec<Rule>, String> {
     let mut rules: Vec<Rule> = Vec::new();
-    for entry in items(&config["resources"]) {
+    for entry in config["resources"].items() {
         let resources: Vec<_> =
-            items(&entry["resources"]).map(|name| parse_resource(text(name))).collect();
-        for (own, name) in resources.iter().zip(items(&entry["resources"])) {
+            entry["resources"].items().iter().map(|name| parse_resource(name.text())).collect();
+        for (own, name) in resources.iter().zip(entry["resources"].items()) {
             let earlier = rules.iter().flat_map(|rule| &rule.resources);
             let masks = |it: &&(String, String)| it.1 == "*" && (it.0 == own.0 || it.0 == "*");
             if let Some((group, _)) = earlier.clone().find(masks) {
-                let name = text(name);
+                let name = name.text();
                 return Err(format!("resource \"{name}\" is masked by earlier rule \"*.{group}\""));
             }
         }
-        let providers = items(&entry["providers"]).map(build_provider).collect::<Result<_, _>>()?;
+        let providers =
+            entry["providers"].items().iter().map(build_provider).collect::<Result<_, _>>()?;
         rules.push(Rule { resources, providers });
     }
     Ok(rules)
@@ -330,10 +325,10 @@ fn build_provider(provider: &Value) -> Result<Provider, String> {
     match given {
         Some((name, _, Some((cipher, _)))) => {
             let key = |key: &Value| {
-                let secret = decode_padded(text(&key["secret"])).unwrap_or_default();
-                (text(&key["name"]).to_string(), secret)
+                let secret = decode_padded(key["secret"].text()).unwrap_or_default();
+                (key["name"].text().to_string(), secret)
             };
-            let all = items(&provider[*name]["keys"]).map(key).collect();
+            let all = provider[*name]["keys"].items().iter().map(key).collect();
             Ok(Provider::Keys(Keys { cipher: *cipher, prefix: format!("k8s:enc:{name}:v1:"), all }))
         }
         Some(("kms", ..)) => Err("kms is not in this lab".into()),

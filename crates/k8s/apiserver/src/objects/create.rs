@@ -1,7 +1,7 @@
 //! Creating objects.
 
-use apimachinery::Value;
 use apimachinery::status::Status;
+use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
 use crate::answer::{Outcome, bad_request, internal};
@@ -22,7 +22,7 @@ impl ObjectRef<'_> {
         body: Value,
     ) -> Outcome<(Value, Vec<String>)> {
         let (mut object, warnings) = self.read(request, body)?;
-        if !object["metadata"]["resourceVersion"].as_str().unwrap_or_default().is_empty() {
+        if !object.meta_text("resourceVersion").is_empty() {
             return Err(bad_request("resourceVersion should not be set on objects to be created"));
         }
         self.check_namespace().await?;

@@ -1,7 +1,7 @@
 //! Deleting objects, including graceful deletion and finalizers.
 
-use apimachinery::Value;
 use apimachinery::status::Status;
+use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
 use crate::answer::Outcome;
@@ -62,7 +62,7 @@ impl ObjectRef<'_> {
         let left = std::cell::Cell::new(false);
         let object = self.change(is_dry, |before| {
             for (field, name) in [("uid", "UID"), ("resourceVersion", "ResourceVersion")] {
-                let (wanted, is) = (&options["preconditions"][field], meta::text(before, field));
+                let (wanted, is) = (&options["preconditions"][field], before.meta_text(field));
                 if let Some(wanted) = wanted.as_str().filter(|wanted| *wanted != is) {
                     return Err(named.conflict(
                         self.name,

@@ -11,8 +11,8 @@ mod update;
 
 use std::rc::Rc;
 
-use apimachinery::Value;
 use apimachinery::status::Status;
+use apimachinery::{ResourceExt, Value};
 
 use crate::answer::{Cause, Outcome, internal};
 use crate::fields::Manager;
@@ -182,8 +182,7 @@ fn new_finalizers(before: &Value, new: &Value) -> Option<Cause> {
     if before["metadata"]["deletionTimestamp"].is_null() {
         return None;
     }
-    let of =
-        |object: &Value| object["metadata"]["finalizers"].as_array().cloned().unwrap_or_default();
+    let of = |object: &Value| object["metadata"]["finalizers"].items().to_vec();
     let before = of(before);
     let new: Vec<String> =
         of(new).iter().filter(|it| !before.contains(it)).map(ToString::to_string).collect();
@@ -198,7 +197,7 @@ fn new_finalizers(before: &Value, new: &Value) -> Option<Cause> {
 
 /// The name of a new object, which may be left to the server.
 pub(crate) fn name_of(server: &Rc<Server>, object: &Value) -> String {
-    let (name, begins) = (meta::text(object, "name"), meta::text(object, "generateName"));
+    let (name, begins) = (object.name(), object.meta_text("generateName"));
     if name.is_empty() && !begins.is_empty() {
         return format!("{begins}{}", meta::ending(&server.kernel));
     }

@@ -1,9 +1,9 @@
 //! Parses and validates `DeleteOptions` (`endpoints/handlers/delete.go`).
 
-use apimachinery::Value;
 use apimachinery::json::compact;
 use apimachinery::kinds::typed_part;
 use apimachinery::status::Status;
+use apimachinery::{ResourceExt, Value};
 use golang::number::parse_int;
 use serde_json::json;
 
@@ -58,7 +58,7 @@ impl DeleteOptions {
                 POLICIES.iter().chain(&["nil"]).map(|it| format!("\"{it}\"")).collect();
             causes.push(Cause::unsupported(POLICY, &compact(policy), &known));
         }
-        if dry_run.as_array().into_iter().flatten().any(|stage| stage != "All") {
+        if dry_run.items().iter().any(|stage| stage != "All") {
             causes.push(Cause::unsupported("dryRun", &compact(dry_run), &["\"All\"".into()]));
         }
         if options.is_unsafe() {

@@ -1,7 +1,7 @@
 //! Decodes and validates request bodies.
 
-use apimachinery::Value;
 use apimachinery::kinds::{into_typed, unknown};
+use apimachinery::{ResourceExt, Value};
 
 use crate::answer::{Outcome, bad_request, unfit};
 use crate::request::Request;
@@ -26,7 +26,7 @@ impl ObjectRef<'_> {
             fields.entry("kind").or_insert_with(|| kind.as_str().into());
             fields.entry("apiVersion").or_insert_with(|| version.as_str().into());
         }
-        let given = |field: &str| object[field].as_str().unwrap_or_default().to_string();
+        let given = |field: &str| object[field].string();
         let (given_kind, given_version) = (given("kind"), given("apiVersion"));
         if given_kind.is_empty() {
             return Err(bad_request("Object 'Kind' is missing in the request body"));

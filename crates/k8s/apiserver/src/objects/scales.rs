@@ -1,11 +1,10 @@
 //! The `scale` subresource.
 
-use apimachinery::Value;
 use apimachinery::kinds::typed_part;
+use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
 use crate::answer::{Outcome, unfit};
-use crate::meta;
 use crate::request::Request;
 use crate::table::{at, put_at};
 
@@ -19,7 +18,7 @@ impl ObjectRef<'_> {
         let own = ["name", "namespace", "uid", "resourceVersion", "creationTimestamp"];
         let meta = own.into_iter().filter(|name| !meta[*name].is_null());
         let meta = meta.map(|name| (name.to_string(), object["metadata"][name].clone())).collect();
-        let count = |path: &str| at(object, path).as_i64().unwrap_or(0);
+        let count = |path: &str| at(object, path).int();
         let mut scale = json!({
             "kind": "Scale",
             "apiVersion": "autoscaling/v1",
@@ -45,16 +44,12 @@ impl ObjectRef<'_> {
             let mut scale = self.scale(before)?;
             edit(&mut scale)?;
             typed_part("Scale", &scale).map_err(|why| unfit("Scale", "v1", &why))?;
-            let revision = meta::text(&scale, "resourceVersion");
-            if !revision.is_empty() && revision != meta::text(before, "resourceVersion") {
+            let revision = scale.meta_text("resourceVersion");
+            if !revision.is_empty() && revision != before.meta_text("resourceVersion") {
                 return Err(self.resource.named.modified(self.name));
             }
             let mut object = before.clone();
-            put_at(
-                &mut object,
-                &paths.wanted,
-                scale["spec"]["replicas"].as_i64().unwrap_or(0).into(),
-            );
+            put_at(&mut object, &paths.wanted, scale["spec"]["replicas"].int().into());
             self.merged(request, before, object)
         });
         self.scale(&object.await?)

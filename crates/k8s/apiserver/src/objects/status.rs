@@ -1,6 +1,6 @@
 //! Kind-specific subresources: `pods/binding` and `namespaces/finalize`.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
 use crate::answer::Outcome;
@@ -15,7 +15,7 @@ impl ObjectRef<'_> {
     pub(crate) async fn bind(&self, request: &Request, binding: &Value) -> Outcome<Value> {
         let node = &binding["target"]["name"];
         let bound = self.change(request.is_dry(), |before| {
-            let old = before["spec"]["nodeName"].as_str().unwrap_or_default();
+            let old = before["spec"]["nodeName"].text();
             if !old.is_empty() {
                 let why = format!("pod {} is already assigned to node \"{old}\"", self.name);
                 return Err(self.resource.named.conflict(self.name, &why));

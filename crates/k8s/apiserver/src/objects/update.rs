@@ -1,7 +1,7 @@
 //! `PUT` and `PATCH`, server-side apply among them.
 
 use apimachinery::status::Status;
-use apimachinery::{Value, patch, strategic};
+use apimachinery::{ResourceExt, Value, patch, strategic};
 use serde_json::json;
 
 use crate::answer::{Cause, Outcome, bad_request};
@@ -21,7 +21,7 @@ impl ObjectRef<'_> {
         mut new: Value,
     ) -> Outcome<Next> {
         let named = &self.resource.named;
-        let text = |object: &Value, field: &str| meta::text(object, field).to_string();
+        let text = |object: &Value, field: &str| object.meta_text(field).to_string();
         let revision = text(&new, "resourceVersion");
         if revision.is_empty() && self.resource.is_definition() && self.subresource.is_empty() {
             let cause = Cause::invalid(
@@ -106,7 +106,7 @@ impl ObjectRef<'_> {
         if !before["metadata"]["generation"].is_null()
             && (differs(before, new) || differs(new, before))
         {
-            let generation = before["metadata"]["generation"].as_i64().unwrap_or(0);
+            let generation = before["metadata"]["generation"].int();
             meta::of(new).insert("generation".into(), (generation + 1).into());
         }
     }

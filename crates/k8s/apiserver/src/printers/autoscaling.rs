@@ -1,8 +1,8 @@
 //! The row of a HorizontalPodAutoscaler: each metric with its target.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
-use super::{NONE, Object, UNKNOWN, UNSET, first, int, items, text, text_or};
+use super::{NONE, Object, UNKNOWN, UNSET, first, text_or};
 
 /// The number of metrics listed before the rest are summarised.
 const SHOWN_MAX: usize = 2;
@@ -11,24 +11,24 @@ pub(super) fn autoscaler(of: &Object<'_>) -> Vec<Value> {
     let Object { spec, status, .. } = *of;
     let target = &spec["scaleTargetRef"];
     let least = spec["minReplicas"].as_i64().map(|least| least.to_string());
-    let now = items(&status["currentMetrics"]);
-    let measures = items(&spec["metrics"]).iter().enumerate();
+    let now = status["currentMetrics"].items();
+    let measures = spec["metrics"].items().iter().enumerate();
     let measures: Vec<String> =
         measures.map(|(at, spec)| measure(spec, now.get(at).unwrap_or(&Value::Null))).collect();
     let measures =
         if measures.is_empty() { NONE.into() } else { first(&measures, SHOWN_MAX, ", ") };
     vec![
-        format!("{}/{}", text(&target["kind"]), text(&target["name"])).into(),
+        format!("{}/{}", target["kind"].text(), target["name"].text()).into(),
         measures.into(),
         least.unwrap_or_else(|| UNSET.into()).into(),
-        int(&spec["maxReplicas"]).into(),
-        int(&status["currentReplicas"]).into(),
+        spec["maxReplicas"].int().into(),
+        status["currentReplicas"].int().into(),
         of.age(),
     ]
 }
 
 fn measure(spec: &Value, status: &Value) -> String {
-    let kind = text(&spec["type"]);
+    let kind = spec["type"].text();
     let field = match kind {
         "External" => "external",
         "Pods" => "pods",
@@ -52,7 +52,7 @@ fn measure(spec: &Value, status: &Value) -> String {
         }
         _ if has_average => {
             let now = text_or(&now["averageValue"], UNKNOWN);
-            format!("{}: {now}/{}", text(&spec["name"]), text(&target["averageValue"]))
+            format!("{}: {now}/{}", spec["name"].text(), target["averageValue"].text())
         }
         _ => {
             let percent = |value: &Value, other: &str| {
@@ -60,7 +60,7 @@ fn measure(spec: &Value, status: &Value) -> String {
             };
             let now = percent(&now["averageUtilization"], UNKNOWN);
             let wanted = percent(&target["averageUtilization"], "<auto>");
-            format!("{}: {now}/{wanted}", text(&spec["name"]))
+            format!("{}: {now}/{wanted}", spec["name"].text())
         }
     }
 }

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
-use super::{NONE, Object, UNKNOWN, count, int, items, joined, text, text_or};
+use super::{NONE, Object, UNKNOWN, count, joined, text_or};
 
 pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
     let Object { all, spec, status, .. } = *of;
@@ -13,27 +13,27 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
         "ComponentStatus" => {
             let condition = &all["conditions"][0];
             let is = if condition["status"] == "True" { "Healthy" } else { "Unhealthy" };
-            vec![is.into(), condition["message"].clone(), text(&condition["error"]).into()]
+            vec![is.into(), condition["message"].clone(), condition["error"].text().into()]
         }
-        "Namespace" => vec![text(&status["phase"]).into(), of.age()],
+        "Namespace" => vec![status["phase"].text().into(), of.age()],
         "ConfigMap" => {
             vec![(count(&all["data"]) + count(&all["binaryData"])).into(), of.age()]
         }
         "Secret" => vec![all["type"].clone(), count(&all["data"]).into(), of.age()],
         "ServiceAccount" | "DeviceClass" | "ResourceClaimTemplate" => vec![of.age()],
-        "Lease" => vec![text(&spec["holderIdentity"]).into(), of.age()],
-        "RuntimeClass" => vec![text(&all["handler"]).into(), of.age()],
+        "Lease" => vec![spec["holderIdentity"].text().into(), of.age()],
+        "RuntimeClass" => vec![all["handler"].text().into(), of.age()],
         "PriorityClass" => {
             let is_global = all["globalDefault"] == true;
-            let policy = text(&all["preemptionPolicy"]);
-            vec![int(&all["value"]).into(), is_global.into(), of.age(), policy.into()]
+            let policy = all["preemptionPolicy"].text();
+            vec![all["value"].int().into(), is_global.into(), of.age(), policy.into()]
         }
         "ResourceQuota" => {
             let (mut requests, mut limits) = (Vec::new(), Vec::new());
             for (name, hard) in status["hard"].as_object().into_iter().flatten() {
                 let used = text_or(&status["used"][name], "0");
                 let list = if name.starts_with("limits.") { &mut limits } else { &mut requests };
-                list.push(format!("{name}: {used}/{}", text(hard)));
+                list.push(format!("{name}: {used}/{}", hard.text()));
             }
             vec![requests.join(", ").into(), limits.join(", ").into(), of.age()]
         }
@@ -41,13 +41,13 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
             let service = &spec["service"];
             let name = match service.is_null() {
                 true => "Local".into(),
-                false => format!("{}/{}", text(&service["namespace"]), text(&service["name"])),
+                false => format!("{}/{}", service["namespace"].text(), service["name"].text()),
             };
-            let conditions = items(&status["conditions"]);
+            let conditions = status["conditions"].items();
             let condition = conditions.iter().find(|own| own["type"] == "Available");
             let condition = condition.unwrap_or(&Value::Null);
             let is = text_or(&condition["status"], "Unknown");
-            let available = match text(&condition["reason"]) {
+            let available = match condition["reason"].text() {
                 why if is != "True" && !why.is_empty() => format!("{is} ({why})"),
                 _ => is.into(),
             };
@@ -55,27 +55,27 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
         }
         "ResourceClaim" => vec![claim(of).into(), of.age()],
         "ResourceSlice" => {
-            let pool = text(&spec["pool"]["name"]);
-            vec![text(&spec["nodeName"]).into(), spec["driver"].clone(), pool.into(), of.age()]
+            let pool = spec["pool"]["name"].text();
+            vec![spec["nodeName"].text().into(), spec["driver"].clone(), pool.into(), of.age()]
         }
         "DeviceTaintRule" => {
             let taint = &spec["taint"];
             let added = &taint["timeAdded"];
             let added = if added.is_null() { String::new() } else { of.since(added) };
-            let texts = ["key", "value", "effect"].map(|field| text(&taint[field]).into());
+            let texts = ["key", "value", "effect"].map(|field| taint[field].text().into());
             texts.into_iter().chain([added.into(), of.age()]).collect()
         }
         "StorageVersionMigration" => {
             let resource = &spec["resource"];
-            let name = match text(&resource["group"]) {
-                "" => text(&resource["resource"]).into(),
-                group => format!("{}.{group}", text(&resource["resource"])),
+            let name = match resource["group"].text() {
+                "" => resource["resource"].text().into(),
+                group => format!("{}.{group}", resource["resource"].text()),
             };
             let known = ["Running", "Failed", "Succeeded"];
             let is_true =
-                |own: &&Value| own["status"] == "True" && known.contains(&text(&own["type"]));
-            let last = items(&status["conditions"]).iter().rfind(is_true);
-            vec![name.into(), last.map_or("Unknown", |own| text(&own["type"])).into()]
+                |own: &&Value| own["status"] == "True" && known.contains(&own["type"].text());
+            let last = status["conditions"].items().iter().rfind(is_true);
+            vec![name.into(), last.map_or("Unknown", |own| own["type"].text()).into()]
         }
         _ => return None,
     };
@@ -83,7 +83,7 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
 }
 
 fn node(of: &Object<'_>) -> Vec<Value> {
-    let (info, conditions) = (&of.status["nodeInfo"], items(&of.status["conditions"]));
+    let (info, conditions) = (&of.status["nodeInfo"], of.status["conditions"].items());
     let ready = match conditions.iter().rfind(|own| own["type"] == "Ready") {
         None => "Unknown",
         Some(ready) if ready["status"] == "True" => "Ready",
@@ -93,18 +93,18 @@ fn node(of: &Object<'_>) -> Vec<Value> {
     let mut roles = BTreeSet::new();
     for (label, value) in of.all["metadata"]["labels"].as_object().into_iter().flatten() {
         let role = match label.strip_prefix("node-role.kubernetes.io/") {
-            None if label == "kubernetes.io/role" => text(value),
+            None if label == "kubernetes.io/role" => value.text(),
             role => role.unwrap_or_default(),
         };
         roles.extend(Some(role).filter(|role| !role.is_empty()));
     }
     let roles = if roles.is_empty() { NONE.into() } else { joined(roles, ",") };
     let address = |kind: &str| -> Value {
-        let own = items(&of.status["addresses"]).iter().find(|own| own["type"] == kind);
-        own.map_or(NONE, |own| text(&own["address"])).into()
+        let own = of.status["addresses"].items().iter().find(|own| own["type"] == kind);
+        own.map_or(NONE, |own| own["address"].text()).into()
     };
     let kernel = text_or(&info["kernelVersion"], UNKNOWN);
-    let kernel = match text(&info["architecture"]) {
+    let kernel = match info["architecture"].text() {
         "" => kernel.into(),
         architecture => format!("{kernel} ({architecture})"),
     };
@@ -112,7 +112,7 @@ fn node(of: &Object<'_>) -> Vec<Value> {
         joined([ready].into_iter().chain(cordoned), ",").into(),
         roles.into(),
         of.age(),
-        text(&info["kubeletVersion"]).into(),
+        info["kubeletVersion"].text().into(),
         address("InternalIP"),
         address("ExternalIP"),
         text_or(&info["osImage"], UNKNOWN).into(),
@@ -135,25 +135,25 @@ pub(super) fn event(of: &Object<'_>) -> Vec<Value> {
     } else {
         of.since(&all["lastTimestamp"])
     };
-    let count = if series.is_null() { int(&all["count"]).max(1) } else { int(&series["count"]) };
+    let count = if series.is_null() { all["count"].int().max(1) } else { series["count"].int() };
     let about = &all["involvedObject"];
-    let kind = text(&about["kind"]).to_lowercase();
-    let target = match text(&about["name"]) {
+    let kind = about["kind"].text().to_lowercase();
+    let target = match about["name"].text() {
         "" => kind,
         name => format!("{kind}/{name}"),
     };
     let source = &all["source"];
-    let component = text_or(&source["component"], text(&all["reportingComponent"]));
-    let host = text_or(&source["host"], text(&all["reportingInstance"]));
+    let component = text_or(&source["component"], all["reportingComponent"].text());
+    let host = text_or(&source["host"], all["reportingInstance"].text());
     let source = [component].into_iter().chain(Some(host).filter(|host| !host.is_empty()));
     vec![
         last.into(),
-        text(&all["type"]).into(),
-        text(&all["reason"]).into(),
+        all["type"].text().into(),
+        all["reason"].text().into(),
         target.into(),
-        text(&about["fieldPath"]).into(),
+        about["fieldPath"].text().into(),
         joined(source, ", ").into(),
-        text(&all["message"]).trim().into(),
+        all["message"].text().trim().into(),
         first.into(),
         count.into(),
         all["metadata"]["name"].clone(),
@@ -163,7 +163,7 @@ pub(super) fn event(of: &Object<'_>) -> Vec<Value> {
 /// The state of a ResourceClaim.
 fn claim(of: &Object<'_>) -> String {
     let is_allocated = !of.status["allocation"].is_null();
-    let is_reserved = is_allocated && !items(&of.status["reservedFor"]).is_empty();
+    let is_reserved = is_allocated && !of.status["reservedFor"].items().is_empty();
     let states = [
         ("deleted", of.is_terminating()),
         ("pending", !is_allocated && !of.is_terminating()),

@@ -13,8 +13,8 @@ mod workloads;
 
 use std::collections::BTreeSet;
 
-use apimachinery::Value;
 use apimachinery::age::{human, parse_time};
+use apimachinery::{ResourceExt, Value};
 
 use crate::registry::Column;
 
@@ -116,19 +116,19 @@ pub(crate) fn columns(kind: &str) -> Vec<Column> {
 pub(crate) fn rows(objects: &[Value], is_list: bool, now_s: i64) -> Vec<(&Value, Vec<Value>)> {
     let mut objects: Vec<&Value> = objects.iter().collect();
     if objects.first().is_some_and(|object| object["kind"] == "FlowSchema") {
-        objects.sort_by_key(|object| int(&object["spec"]["matchingPrecedence"]));
+        objects.sort_by_key(|object| object["spec"]["matchingPrecedence"].int());
     }
     let default = storage::default_class(&objects).filter(|_| is_list);
     let row = |object: &'_ Value| {
         let mut cells = cells(object, now_s);
         let name = &object["metadata"]["name"];
-        let is_default = match text(&object["kind"]) {
+        let is_default = match object["kind"].text() {
             "StorageClass" => default.is_some_and(|default| default == name),
             "IngressClass" => network::is_default_class(object),
             _ => false,
         };
         if is_default {
-            cells[0] = format!("{} (default)", text(name)).into();
+            cells[0] = format!("{} (default)", name.text()).into();
         }
         cells
     };
@@ -137,7 +137,7 @@ pub(crate) fn rows(objects: &[Value], is_list: bool, now_s: i64) -> Vec<(&Value,
 
 fn cells(object: &Value, now_s: i64) -> Vec<Value> {
     let of = Object { all: object, spec: &object["spec"], status: &object["status"], now_s };
-    let kind = text(&object["kind"]);
+    let kind = object["kind"].text();
     if kind == "Event" {
         return cluster::event(&of);
     }
@@ -183,20 +183,8 @@ impl Object<'_> {
     }
 }
 
-fn text(value: &Value) -> &str {
-    value.as_str().unwrap_or_default()
-}
-
 fn text_or<'v>(value: &'v Value, other: &'v str) -> &'v str {
     value.as_str().filter(|text| !text.is_empty()).unwrap_or(other)
-}
-
-fn int(value: &Value) -> i64 {
-    value.as_i64().unwrap_or(0)
-}
-
-fn items(value: &Value) -> &[Value] {
-    value.as_array().map_or(&[], Vec::as_slice)
 }
 
 fn count(value: &Value) -> usize {
@@ -214,7 +202,7 @@ fn joined<'v>(texts: impl IntoIterator<Item = &'v str>, between: &str) -> String
 
 /// `a=b,c=d`.
 fn pairs(map: &Value) -> String {
-    let pair = |(key, value): (&String, &Value)| format!("{key}={}", text(value));
+    let pair = |(key, value): (&String, &Value)| format!("{key}={}", value.text());
     let pairs: Vec<String> = map.as_object().into_iter().flatten().map(pair).collect();
     if pairs.is_empty() { NONE.into() } else { pairs.join(",") }
 }
@@ -238,8 +226,8 @@ fn first(texts: &[String], most: usize, between: &str) -> String {
 
 /// The external addresses of a load balancer.
 fn balanced(status: &Value) -> String {
-    let outside = items(&status["loadBalancer"]["ingress"]).iter();
-    let outside = outside.map(|own| text_or(&own["ip"], text(&own["hostname"])));
+    let outside = status["loadBalancer"]["ingress"].items().iter();
+    let outside = outside.map(|own| text_or(&own["ip"], own["hostname"].text()));
     joined(outside.filter(|own| !own.is_empty()).collect::<BTreeSet<_>>(), ",")
 }
 

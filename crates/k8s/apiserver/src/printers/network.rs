@@ -1,10 +1,8 @@
 //! Rows of networking kinds.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
-use super::{
-    NONE, Object, UNSET, balanced, first, int, items, joined, pairs, selector, text, text_or,
-};
+use super::{NONE, Object, UNSET, balanced, first, joined, pairs, selector, text_or};
 
 /// The number of endpoints listed before the rest are summarised.
 const SHOWN_MAX: usize = 3;
@@ -19,10 +17,10 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
                 Some(port) => port.to_string(),
                 None => port["name"].as_str().unwrap_or("*").into(),
             };
-            let ports: Vec<String> = items(&all["ports"]).iter().map(port).collect();
+            let ports: Vec<String> = all["ports"].items().iter().map(port).collect();
             let addresses =
-                items(&all["endpoints"]).iter().flat_map(|own| items(&own["addresses"]));
-            let addresses: Vec<String> = addresses.map(|own| text(own).into()).collect();
+                all["endpoints"].items().iter().flat_map(|own| own["addresses"].items());
+            let addresses: Vec<String> = addresses.map(|own| own.text().into()).collect();
             let shown = |texts: &[String]| match first(texts, SHOWN_MAX, ",") {
                 nothing if nothing.is_empty() => UNSET.into(),
                 shown => shown,
@@ -35,10 +33,10 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
             ]
         }
         "Ingress" => {
-            let ports = if items(&spec["tls"]).is_empty() { "80" } else { "80, 443" };
+            let ports = if spec["tls"].items().is_empty() { "80" } else { "80, 443" };
             vec![
                 spec["ingressClassName"].as_str().unwrap_or(NONE).into(),
-                hosts(items(&spec["rules"])).into(),
+                hosts(spec["rules"].items()).into(),
                 balanced(of.status).into(),
                 ports.into(),
                 of.age(),
@@ -50,9 +48,9 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
             let group = group.unwrap_or_default();
             let parameters = match more.is_null() {
                 true => NONE.into(),
-                false => format!("{}{group}/{}", text(&more["kind"]), text(&more["name"])),
+                false => format!("{}{group}/{}", more["kind"].text(), more["name"].text()),
             };
-            vec![text(&spec["controller"]).into(), parameters.into(), of.age()]
+            vec![spec["controller"].text().into(), parameters.into(), of.age()]
         }
         "NetworkPolicy" => {
             let chosen = match spec["podSelector"].is_null() {
@@ -62,7 +60,7 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
             vec![chosen.into(), of.age()]
         }
         "ServiceCIDR" => {
-            vec![joined(items(&spec["cidrs"]).iter().map(text), ",").into(), of.age()]
+            vec![joined(spec["cidrs"].items().iter().map(Value::text), ",").into(), of.age()]
         }
         // The row includes the age although there is no column for it.
         "IPAddress" => vec![parent(&spec["parentRef"]).into(), of.age()],
@@ -77,9 +75,9 @@ pub(super) fn is_default_class(object: &Value) -> bool {
 
 fn service(of: &Object<'_>) -> Vec<Value> {
     let spec = of.spec;
-    let fixed = items(&spec["externalIPs"]).iter().map(text);
-    let outside = match text(&spec["type"]) {
-        "ExternalName" => text(&spec["externalName"]).into(),
+    let fixed = spec["externalIPs"].items().iter().map(Value::text);
+    let outside = match spec["type"].text() {
+        "ExternalName" => spec["externalName"].text().into(),
         "LoadBalancer" => {
             let balanced = balanced(of.status);
             let own = Some(balanced.as_str()).filter(|own| !own.is_empty());
@@ -95,11 +93,11 @@ fn service(of: &Object<'_>) -> Vec<Value> {
         _ => super::UNKNOWN.into(),
     };
     let port = |port: &Value| {
-        let node = Some(int(&port["nodePort"])).filter(|node| *node > 0);
+        let node = Some(port["nodePort"].int()).filter(|node| *node > 0);
         let node = node.map(|node| format!(":{node}")).unwrap_or_default();
-        format!("{}{node}/{}", int(&port["port"]), text(&port["protocol"]))
+        format!("{}{node}/{}", port["port"].int(), port["protocol"].text())
     };
-    let ports: Vec<String> = items(&spec["ports"]).iter().map(port).collect();
+    let ports: Vec<String> = spec["ports"].items().iter().map(port).collect();
     let ports = if ports.is_empty() { NONE.into() } else { ports.join(",") };
     vec![
         spec["type"].clone(),
@@ -112,19 +110,19 @@ fn service(of: &Object<'_>) -> Vec<Value> {
 }
 
 fn endpoints(object: &Value) -> String {
-    let subsets = items(&object["subsets"]);
+    let subsets = object["subsets"].items();
     if subsets.is_empty() {
         return NONE.into();
     }
     let mut all = Vec::new();
     for subset in subsets {
-        let addresses = items(&subset["addresses"]).iter().map(|own| text(&own["ip"]));
-        let ports = items(&subset["ports"]);
+        let addresses = subset["addresses"].items().iter().map(|own| own["ip"].text());
+        let ports = subset["ports"].items();
         if ports.is_empty() {
             all.extend(addresses.clone().map(ToString::to_string));
         }
         for port in ports {
-            let port = int(&port["port"]);
+            let port = port["port"].int();
             all.extend(addresses.clone().map(|address| match address.contains(':') {
                 true => format!("[{address}]:{port}"),
                 false => format!("{address}:{port}"),
@@ -141,7 +139,7 @@ fn hosts(rules: &[Value]) -> String {
         if named.len() == SHOWN_MAX {
             return format!("{} + {} more...", named.join(","), rules.len() - SHOWN_MAX);
         }
-        named.extend(Some(text(&rule["host"])).filter(|host| !host.is_empty()));
+        named.extend(Some(rule["host"].text()).filter(|host| !host.is_empty()));
     }
     if named.is_empty() { "*".into() } else { named.join(",") }
 }
@@ -151,11 +149,11 @@ fn parent(parent: &Value) -> String {
     if parent.is_null() {
         return NONE.into();
     }
-    let mut name = text(&parent["resource"]).to_lowercase();
+    let mut name = parent["resource"].text().to_lowercase();
     for (between, field) in [(".", "group"), ("/", "namespace")] {
         if let Some(part) = parent[field].as_str().filter(|part| !part.is_empty()) {
             name = format!("{name}{between}{part}");
         }
     }
-    format!("{name}/{}", text(&parent["name"]))
+    format!("{name}/{}", parent["name"].text())
 }

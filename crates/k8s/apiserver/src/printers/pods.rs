@@ -1,9 +1,9 @@
 //! A pod's row. Its status summarises the states of its containers.
 
-use apimachinery::Value;
 use apimachinery::age::parse_time;
+use apimachinery::{ResourceExt, Value};
 
-use super::{NONE, Object, int, items, text, text_or};
+use super::{NONE, Object, text_or};
 
 /// Restart totals over a pod's containers.
 #[derive(Default)]
@@ -15,7 +15,7 @@ struct Seen {
 
 impl Seen {
     fn add(&mut self, container: &Value) {
-        self.restarts += int(&container["restartCount"]);
+        self.restarts += container["restartCount"].int();
         let ended = &container["lastState"]["terminated"]["finishedAt"];
         self.last_s = self.last_s.max(ended.as_str().and_then(parse_time));
     }
@@ -23,30 +23,31 @@ impl Seen {
 
 pub(super) fn pod(of: &Object<'_>) -> Vec<Value> {
     let status = of.status;
-    let conditions = items(&status["conditions"]);
-    let mut reason = text_or(&status["reason"], text(&status["phase"])).to_string();
+    let conditions = status["conditions"].items();
+    let mut reason = text_or(&status["reason"], status["phase"].text()).to_string();
     let is_gated = |it: &Value| it["type"] == "PodScheduled" && it["reason"] == "SchedulingGated";
     if conditions.iter().any(is_gated) {
         reason = "SchedulingGated".into();
     }
-    let sidecars: Vec<&str> = items(&of.spec["initContainers"])
+    let sidecars: Vec<&str> = of.spec["initContainers"]
+        .items()
         .iter()
         .filter(|own| own["restartPolicy"] == "Always")
-        .map(|own| text(&own["name"]))
+        .map(|own| own["name"].text())
         .collect();
-    let total = items(&of.spec["containers"]).len() + sidecars.len();
+    let total = of.spec["containers"].items().len() + sidecars.len();
 
     let (mut ready, mut all, mut lasting) = (0, Seen::default(), Seen::default());
     let mut is_beginning = false;
-    for (at, container) in items(&status["initContainerStatuses"]).iter().enumerate() {
+    for (at, container) in status["initContainerStatuses"].items().iter().enumerate() {
         all.add(container);
-        let is_sidecar = sidecars.contains(&text(&container["name"]));
+        let is_sidecar = sidecars.contains(&container["name"].text());
         if is_sidecar {
             lasting.add(container);
         }
         let is_started = is_sidecar && container["started"] == true;
         if !(is_over(container) || is_started) {
-            let count = items(&of.spec["initContainers"]).len();
+            let count = of.spec["initContainers"].items().len();
             reason = beginning(&container["state"], at, count);
             is_beginning = true;
             break;
@@ -55,7 +56,7 @@ pub(super) fn pod(of: &Object<'_>) -> Vec<Value> {
     }
     if !is_beginning || is_true(conditions, "Initialized") {
         all = lasting;
-        let containers = items(&status["containerStatuses"]);
+        let containers = status["containerStatuses"].items();
         containers.iter().for_each(|container| all.add(container));
         let is_running = |own: &&Value| {
             own["ready"] == true && own["state"]["running"].is_object() && word(own).is_none()
@@ -66,7 +67,7 @@ pub(super) fn pod(of: &Object<'_>) -> Vec<Value> {
         if let Some(word) = containers.iter().find_map(word) {
             reason = word;
         }
-        let failed = |own: &&Value| int(&own["state"]["terminated"]["exitCode"]) != 0;
+        let failed = |own: &&Value| own["state"]["terminated"]["exitCode"].int() != 0;
         if reason == "Completed" {
             if running > 0 && is_true(conditions, "Ready") {
                 reason = "Running".into();
@@ -77,7 +78,7 @@ pub(super) fn pod(of: &Object<'_>) -> Vec<Value> {
             }
         }
     }
-    let is_done = ["Succeeded", "Failed"].contains(&text(&status["phase"]));
+    let is_done = ["Succeeded", "Failed"].contains(&status["phase"].text());
     if of.is_terminating() && status["reason"] == "NodeLost" {
         reason = "Unknown".into();
     } else if of.is_terminating() && !is_done {
@@ -90,9 +91,9 @@ pub(super) fn pod(of: &Object<'_>) -> Vec<Value> {
         }
         _ => all.restarts.to_string(),
     };
-    let gates = items(&of.spec["readinessGates"]);
+    let gates = of.spec["readinessGates"].items();
     let open =
-        gates.iter().filter(|gate| is_true(conditions, text(&gate["conditionType"]))).count();
+        gates.iter().filter(|gate| is_true(conditions, gate["conditionType"].text())).count();
     let gates = if gates.is_empty() { NONE.into() } else { format!("{open}/{}", gates.len()) };
     vec![
         format!("{ready}/{total}").into(),
@@ -113,12 +114,12 @@ fn is_true(conditions: &[Value], kind: &str) -> bool {
 /// Whether a container has exited successfully.
 fn is_over(container: &Value) -> bool {
     let ended = &container["state"]["terminated"];
-    ended.is_object() && int(&ended["exitCode"]) == 0
+    ended.is_object() && ended["exitCode"].int() == 0
 }
 
 /// The status of a pod that is running its init containers.
 fn beginning(state: &Value, at: usize, count: usize) -> String {
-    let waits = text(&state["waiting"]["reason"]);
+    let waits = state["waiting"]["reason"].text();
     if state["terminated"].is_object() {
         format!("Init:{}", end(&state["terminated"]))
     } else if !waits.is_empty() && waits != "PodInitializing" {
@@ -131,7 +132,7 @@ fn beginning(state: &Value, at: usize, count: usize) -> String {
 /// The reason why a container is waiting or has terminated.
 fn word(container: &Value) -> Option<String> {
     let state = &container["state"];
-    let waits = text(&state["waiting"]["reason"]);
+    let waits = state["waiting"]["reason"].text();
     match waits.is_empty() {
         false => Some(waits.into()),
         true => state["terminated"].is_object().then(|| end(&state["terminated"])),
@@ -139,8 +140,8 @@ fn word(container: &Value) -> Option<String> {
 }
 
 fn end(ended: &Value) -> String {
-    match (text(&ended["reason"]), int(&ended["signal"])) {
-        ("", 0) => format!("ExitCode:{}", int(&ended["exitCode"])),
+    match (ended["reason"].text(), ended["signal"].int()) {
+        ("", 0) => format!("ExitCode:{}", ended["exitCode"].int()),
         ("", signal) => format!("Signal:{signal}"),
         (reason, _) => reason.into(),
     }

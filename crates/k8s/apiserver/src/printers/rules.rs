@@ -1,36 +1,36 @@
 //! Rows of RBAC, admission, flow control and certificate kinds.
 
-use apimachinery::Value;
 use apimachinery::age::human;
+use apimachinery::{ResourceExt, Value};
 
-use super::{NONE, Object, UNSET, count, int, items, joined, pairs, text, text_or};
+use super::{NONE, Object, UNSET, count, joined, pairs, text_or};
 
 pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
     let Object { all, spec, .. } = *of;
     let cells = match kind {
         "RoleBinding" | "ClusterRoleBinding" => {
             let role =
-                format!("{}/{}", text(&all["roleRef"]["kind"]), text(&all["roleRef"]["name"]));
-            let subjects = items(&all["subjects"]);
+                format!("{}/{}", all["roleRef"]["kind"].text(), all["roleRef"]["name"].text());
+            let subjects = all["subjects"].items();
             let named = |kind: &str| {
                 let own = subjects.iter().filter(|own| own["kind"] == kind);
-                joined(own.map(|own| text(&own["name"])), ", ").into()
+                joined(own.map(|own| own["name"].text()), ", ").into()
             };
             let accounts = subjects.iter().filter(|own| own["kind"] == "ServiceAccount");
             let accounts: Vec<String> = accounts
-                .map(|own| format!("{}/{}", text(&own["namespace"]), text(&own["name"])))
+                .map(|own| format!("{}/{}", own["namespace"].text(), own["name"].text()))
                 .collect();
             vec![role.into(), of.age(), named("User"), named("Group"), accounts.join(", ").into()]
         }
         "FlowSchema" => {
             let dangling =
-                items(&of.status["conditions"]).iter().find(|own| own["type"] == "Dangling");
+                of.status["conditions"].items().iter().find(|own| own["type"] == "Dangling");
             vec![
-                text(&spec["priorityLevelConfiguration"]["name"]).into(),
-                int(&spec["matchingPrecedence"]).into(),
+                spec["priorityLevelConfiguration"]["name"].text().into(),
+                spec["matchingPrecedence"].int().into(),
                 text_or(&spec["distinguisherMethod"]["type"], NONE).into(),
                 of.age(),
-                dangling.map_or("?", |own| text(&own["status"])).into(),
+                dangling.map_or("?", |own| own["status"].text()).into(),
             ]
         }
         "PriorityLevelConfiguration" => {
@@ -38,7 +38,7 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
                 (&spec["limited"], &spec["limited"]["limitResponse"]["queuing"]);
             let number = |of: &Value, field: &str| match of.is_null() {
                 true => NONE.into(),
-                false => Value::from(int(&of[field])),
+                false => Value::from(of[field].int()),
             };
             vec![
                 spec["type"].clone(),
@@ -57,13 +57,13 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
             let of_kind = &spec["paramKind"];
             let name = match of_kind.is_null() {
                 true => UNSET.into(),
-                false => format!("{}/{}", text(&of_kind["apiVersion"]), text(&of_kind["kind"])),
+                false => format!("{}/{}", of_kind["apiVersion"].text(), of_kind["kind"].text()),
             };
             vec![count(&spec[rules]).into(), name.into(), of.age()]
         }
         "ValidatingAdmissionPolicyBinding" | "MutatingAdmissionPolicyBinding" => {
             let given = &spec["paramRef"];
-            let name = match text(&given["name"]) {
+            let name = match given["name"].text() {
                 "" => UNSET.into(),
                 name => format!("{}/{name}", text_or(&given["namespace"], "*")),
             };
@@ -74,7 +74,7 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
             vec![
                 of.age(),
                 text_or(&spec["signerName"], NONE).into(),
-                text(&spec["username"]).into(),
+                spec["username"].text().into(),
                 duration.unwrap_or_else(|| NONE.into()).into(),
                 answer(of.status).into(),
             ]
@@ -83,11 +83,11 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
         "PodCertificateRequest" => {
             let words = ["Issued", "Denied", "Failed"];
             let mut conditions =
-                items(&of.status["conditions"]).iter().map(|own| text(&own["type"]));
+                of.status["conditions"].items().iter().map(|own| own["type"].text());
             let state = conditions.rfind(|word| words.contains(word)).unwrap_or("Pending");
             let fields = ["podName", "serviceAccountName", "nodeName", "signerName"];
             let annotations = pairs(&spec["unverifiedUserAnnotations"]);
-            let fields = fields.into_iter().map(|field| text(&spec[field]).into());
+            let fields = fields.into_iter().map(|field| spec[field].text().into());
             fields.chain([state.into(), annotations.into()]).collect()
         }
         _ => return None,
@@ -97,7 +97,7 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
 
 /// The condition column of a CertificateSigningRequest.
 fn answer(status: &Value) -> String {
-    let has = |kind: &str| items(&status["conditions"]).iter().any(|own| own["type"] == kind);
+    let has = |kind: &str| status["conditions"].items().iter().any(|own| own["type"] == kind);
     let word = if has("Denied") {
         "Denied"
     } else if has("Approved") {
@@ -105,7 +105,7 @@ fn answer(status: &Value) -> String {
     } else {
         "Pending"
     };
-    let is_issued = !text(&status["certificate"]).is_empty();
+    let is_issued = !status["certificate"].text().is_empty();
     let more = [("Failed", has("Failed")), ("Issued", is_issued)];
     let more = more.into_iter().filter(|(_, is)| *is).map(|(word, _)| word);
     joined([word].into_iter().chain(more), ",")

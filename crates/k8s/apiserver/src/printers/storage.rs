@@ -2,16 +2,16 @@
 
 use std::cmp::Reverse;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
-use super::{Object, UNSET, count, items, joined, text, text_or};
+use super::{Object, UNSET, count, joined, text_or};
 
 pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
     let Object { all, spec, status, .. } = *of;
-    let phase = if of.is_terminating() { "Terminating" } else { text(&status["phase"]) };
+    let phase = if of.is_terminating() { "Terminating" } else { status["phase"].text() };
     // An older way to name the class still counts.
     let class = &all["metadata"]["annotations"]["volume.beta.kubernetes.io/storage-class"];
-    let class = class.as_str().unwrap_or(text(&spec["storageClassName"]));
+    let class = class.as_str().unwrap_or(spec["storageClassName"].text());
     let attributes = spec["volumeAttributesClassName"].as_str().unwrap_or(UNSET);
     let mode = spec["volumeMode"].as_str().unwrap_or(UNSET);
     let is = |value: &Value, default: bool| value.as_bool().unwrap_or(default).into();
@@ -20,23 +20,23 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
             let claim = &spec["claimRef"];
             let claim = match claim.is_null() {
                 true => String::new(),
-                false => format!("{}/{}", text(&claim["namespace"]), text(&claim["name"])),
+                false => format!("{}/{}", claim["namespace"].text(), claim["name"].text()),
             };
             vec![
                 text_or(&spec["capacity"]["storage"], "0").into(),
                 access(&spec["accessModes"]).into(),
-                text(&spec["persistentVolumeReclaimPolicy"]).into(),
+                spec["persistentVolumeReclaimPolicy"].text().into(),
                 phase.into(),
                 claim.into(),
                 class.into(),
                 attributes.into(),
-                text(&status["reason"]).into(),
+                status["reason"].text().into(),
                 of.age(),
                 mode.into(),
             ]
         }
         "PersistentVolumeClaim" => {
-            let volume = text(&spec["volumeName"]);
+            let volume = spec["volumeName"].text();
             let (capacity, modes) = match volume.is_empty() {
                 true => ("", String::new()),
                 false => {
@@ -56,25 +56,25 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
             ]
         }
         "StorageClass" => vec![
-            text(&all["provisioner"]).into(),
+            all["provisioner"].text().into(),
             text_or(&all["reclaimPolicy"], "Delete").into(),
             text_or(&all["volumeBindingMode"], "Immediate").into(),
             is(&all["allowVolumeExpansion"], false),
             of.age(),
         ],
-        "VolumeAttributesClass" => vec![text(&all["driverName"]).into(), of.age()],
+        "VolumeAttributesClass" => vec![all["driverName"].text().into(), of.age()],
         "VolumeAttachment" => {
-            let volume = text(&spec["source"]["persistentVolumeName"]);
-            let texts = [text(&spec["attacher"]), volume, text(&spec["nodeName"])];
+            let volume = spec["source"]["persistentVolumeName"].text();
+            let texts = [spec["attacher"].text(), volume, spec["nodeName"].text()];
             let texts = texts.into_iter().map(Value::from);
             texts.chain([is(&status["attached"], false), of.age()]).collect()
         }
         "CSINode" => vec![count(&spec["drivers"]).into(), of.age()],
         "CSIDriver" => {
             let tokens = &spec["tokenRequests"];
-            let audiences = items(tokens).iter().map(|own| text(&own["audience"]));
+            let audiences = tokens.items().iter().map(|own| own["audience"].text());
             let tokens = if tokens.is_null() { UNSET.into() } else { joined(audiences, ",") };
-            let modes = joined(items(&spec["volumeLifecycleModes"]).iter().map(text), ",");
+            let modes = joined(spec["volumeLifecycleModes"].items().iter().map(Value::text), ",");
             vec![
                 is(&spec["attachRequired"], true),
                 is(&spec["podInfoOnMount"], false),
@@ -86,7 +86,7 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
             ]
         }
         "CSIStorageCapacity" => {
-            vec![text(&all["storageClassName"]).into(), text_or(&all["capacity"], UNSET).into()]
+            vec![all["storageClassName"].text().into(), text_or(&all["capacity"], UNSET).into()]
         }
         _ => return None,
     };
@@ -100,14 +100,14 @@ fn access(modes: &Value) -> String {
         ("ReadWriteMany", "RWX"),
         ("ReadWriteOncePod", "RWOP"),
     ];
-    let given = known.into_iter().filter(|(mode, _)| items(modes).iter().any(|own| own == mode));
+    let given = known.into_iter().filter(|(mode, _)| modes.items().iter().any(|own| own == mode));
     joined(given.map(|(_, short)| short), ",")
 }
 
 /// The name of the class that a claim without one gets: of several the newest, then the first by name.
 pub(super) fn default_class<'v>(objects: &[&'v Value]) -> Option<&'v Value> {
     let is_default = |object: &&&Value| {
-        let annotations = &object["metadata"]["annotations"];
+        let annotations = object.annotations();
         [
             "storageclass.kubernetes.io/is-default-class",
             "storageclass.beta.kubernetes.io/is-default-class",
@@ -117,7 +117,7 @@ pub(super) fn default_class<'v>(objects: &[&'v Value]) -> Option<&'v Value> {
     };
     let age = |object: &&&Value| {
         let meta = &object["metadata"];
-        (text(&meta["creationTimestamp"]).to_string(), Reverse(text(&meta["name"]).to_string()))
+        (meta["creationTimestamp"].text().to_string(), Reverse(meta["name"].text().to_string()))
     };
     objects.iter().filter(is_default).max_by_key(age).map(|object| &object["metadata"]["name"])
 }

@@ -1,13 +1,13 @@
 //! Rows of workload kinds.
 
-use apimachinery::Value;
 use apimachinery::age::{human, parse_time};
+use apimachinery::{ResourceExt, Value};
 
-use super::{NONE, Object, UNSET, count, int, items, joined, pairs, selector, shown, text};
+use super::{NONE, Object, UNSET, count, joined, pairs, selector, shown};
 
 pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
     let Object { spec, status, .. } = *of;
-    let number = |value: &Value| -> Value { int(value).into() };
+    let number = |value: &Value| -> Value { value.int().into() };
     let replicas = || {
         vec![
             number(&spec["replicas"]),
@@ -15,7 +15,7 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
             number(&status["readyReplicas"]),
         ]
     };
-    let ready = || format!("{}/{}", int(&status["readyReplicas"]), int(&spec["replicas"]));
+    let ready = || format!("{}/{}", status["readyReplicas"].int(), spec["replicas"].int());
     let (mut cells, template, chosen) = match kind {
         "Deployment" => {
             let counts = [number(&status["updatedReplicas"]), number(&status["availableReplicas"])];
@@ -55,7 +55,7 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
         }
         "PodTemplate" => {
             let template = &of.all["template"];
-            let labels = pairs(&template["metadata"]["labels"]);
+            let labels = pairs(template.labels());
             (Vec::new(), template, Some(labels))
         }
         "ControllerRevision" => {
@@ -74,8 +74,8 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
         }
         _ => return None,
     };
-    let containers = items(&template["spec"]["containers"]);
-    let all = |field: &str| joined(containers.iter().map(|own| text(&own[field])), ",").into();
+    let containers = template["spec"]["containers"].items();
+    let all = |field: &str| joined(containers.iter().map(|own| own[field].text()), ",").into();
     cells.extend([all("name"), all("image")]);
     cells.extend(chosen.map(Value::from));
     Some(cells)
@@ -83,7 +83,7 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
 
 fn job(of: &Object<'_>) -> Vec<Value> {
     let Object { spec, status, .. } = *of;
-    let (done, at_once) = (int(&status["succeeded"]), int(&spec["parallelism"]));
+    let (done, at_once) = (status["succeeded"].int(), spec["parallelism"].int());
     let completions = match spec["completions"].as_i64() {
         Some(wanted) => format!("{done}/{wanted}"),
         None if at_once > 1 => format!("{done}/1 of {at_once}"),
@@ -94,7 +94,7 @@ fn job(of: &Object<'_>) -> Vec<Value> {
         .map(|begun_s| human(time("completionTime").unwrap_or(of.now_s) - begun_s))
         .unwrap_or_default();
     let has = |kind: &&str| {
-        let condition = items(&status["conditions"]).iter().find(|own| own["type"] == *kind);
+        let condition = status["conditions"].items().iter().find(|own| own["type"] == *kind);
         condition.is_some_and(|own| own["status"] == "True")
     };
     let word = if has(&"Complete") {
@@ -131,11 +131,11 @@ fn cron_job(of: &Object<'_>) -> Vec<Value> {
 
 /// `daemonset.apps/kube-proxy`.
 fn controller(object: &Value) -> String {
-    let owners = items(&object["metadata"]["ownerReferences"]);
+    let owners = object["metadata"]["ownerReferences"].items();
     let Some(owner) = owners.iter().find(|owner| owner["controller"] == true) else {
         return NONE.into();
     };
-    let kind = text(&owner["kind"]).to_lowercase();
-    let group = text(&owner["apiVersion"]).split_once('/').map(|(group, _)| format!(".{group}"));
-    format!("{kind}{}/{}", group.unwrap_or_default(), text(&owner["name"]))
+    let kind = owner["kind"].text().to_lowercase();
+    let group = owner["apiVersion"].text().split_once('/').map(|(group, _)| format!(".{group}"));
+    format!("{kind}{}/{}", group.unwrap_or_default(), owner["name"].text())
 }

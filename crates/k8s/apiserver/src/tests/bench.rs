@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use actor::{HostInput, HostOptions, HostOutput};
-use apimachinery::Value;
 use apimachinery::resources::{builtin, of_kind};
+use apimachinery::{ResourceExt, Value};
 use bytes::Bytes;
 use machine::Machine;
 use posix::{Kernel, LocalFuture, NotStarted, Process, Programs};
@@ -230,11 +230,9 @@ impl Bench {
     ) -> Outcome<Value> {
         let server = self.server.clone();
         let work = async move {
-            let text = |value: &Value| value.as_str().unwrap_or_default().to_string();
-            let of = of_kind(&text(&object["apiVersion"]), &text(&object["kind"])).unwrap();
+            let of = of_kind(object["apiVersion"].text(), object["kind"].text()).unwrap();
             let resource = server.registry.get(&of.group, &of.version, &of.plural).unwrap();
-            let (name, namespace) =
-                (text(&object["metadata"]["name"]), text(&object["metadata"]["namespace"]));
+            let (name, namespace) = (object.name().to_string(), object.namespace().to_string());
             let place = ObjectRef {
                 server: &server,
                 resource: &resource,

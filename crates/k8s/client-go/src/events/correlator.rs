@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
 /// The size of each LRU cache.
@@ -77,7 +77,7 @@ impl Correlator {
     pub(super) fn correlate(&mut self, mut event: Value, now_us: u64) -> Option<CorrelatedEvent> {
         let whole = key(&event, &["/involvedObject/fieldPath", "/reason", "/message"]);
         let group = key(&event, &["/reason", "/reportingComponent", "/reportingInstance"]);
-        let message = event["message"].as_str().unwrap_or_default().to_string();
+        let message = event["message"].string();
         let (messages, last_us) = self.similar.get(&group, Default::default);
         if now_us - *last_us > SIMILAR_US {
             messages.clear();

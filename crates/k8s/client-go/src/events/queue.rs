@@ -8,12 +8,11 @@ use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
 use std::rc::{Rc, Weak};
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
 use super::correlator::{CorrelatedEvent, Correlator};
 use crate::api::Api;
 use crate::program::Running;
-use crate::store::meta;
 
 /// More are dropped.
 const WAITING_MAX: usize = 1_000;
@@ -84,10 +83,10 @@ async fn send(api: &Api, CorrelatedEvent { event, patch }: &CorrelatedEvent) {
         None | Some("v1") => "/api/v1".to_string(),
         Some(version) => format!("/apis/{version}"),
     };
-    let path = format!("{group}/namespaces/{}/events", meta(event, "namespace"));
+    let path = format!("{group}/namespaces/{}/events", event.namespace());
     for number in 1..=TRIES_MAX {
         let changed = match patch {
-            Some(patch) => Some(api.merge(&format!("{path}/{}", meta(event, "name")), patch).await),
+            Some(patch) => Some(api.merge(&format!("{path}/{}", event.name()), patch).await),
             None => None,
         };
         let told = match changed {

@@ -9,7 +9,7 @@ mod tests;
 
 use std::rc::Rc;
 
-use apimachinery::{Value, yaml};
+use apimachinery::{ResourceExt, Value, yaml};
 use pki::handshake::ClientConfig;
 use pki::{KeyPair, pool};
 use posix::{ByteString, Process};
@@ -59,7 +59,7 @@ impl Config {
     }
 
     fn of(config: &Value, master: &str, source: &Source<'_>) -> Result<Config, String> {
-        let current = config["current-context"].as_str().unwrap_or_default();
+        let current = config["current-context"].text();
         let has_any = ["clusters", "contexts", "users"]
             .iter()
             .any(|list| config[list].as_array().is_some_and(|list| !list.is_empty()));
@@ -71,12 +71,11 @@ impl Config {
         if !current.is_empty() && context.is_null() {
             errors.push(format!("context was not found for specified context: {current}"));
         }
-        let text = |value: &Value, name: &str| value[name].as_str().unwrap_or_default().to_string();
-        let (user_name, cluster_name) = (text(context, "user"), text(context, "cluster"));
+        let (user_name, cluster_name) = (context["user"].string(), context["cluster"].string());
         let user = item(config, "users", "user", &user_name);
         let cluster = item(config, "clusters", "cluster", &cluster_name);
         let server = match master {
-            "" => text(cluster, "server"),
+            "" => cluster["server"].string(),
             master => master.to_string(),
         };
         let mut material = |of: &Value, field: &str, called: &str, name: &str| {
@@ -121,7 +120,7 @@ impl Config {
             tls.key_pair = Some(pair);
         }
         let (is_secure, address) = split(&server);
-        let token = match (text(user, "token"), text(user, "tokenFile")) {
+        let token = match (user["token"].string(), user["tokenFile"].string()) {
             (token, file) if !token.is_empty() || file.is_empty() => token,
             (_, file) => {
                 let bytes = source.read(&file)?;
@@ -147,8 +146,8 @@ impl<'p> Source<'p> {
     /// The contents of `field-data`, or of the file that `field` names. The error holds that path
     /// and the reason.
     fn material(&self, of: &Value, field: &str) -> Result<Option<Vec<u8>>, (String, String)> {
-        let data = of[format!("{field}-data")].as_str().unwrap_or_default();
-        let name = of[field].as_str().unwrap_or_default();
+        let data = of[format!("{field}-data")].text();
+        let name = of[field].text();
         if !data.is_empty() {
             return Ok(proto::base64::decode_padded(data));
         }
@@ -162,7 +161,7 @@ impl<'p> Source<'p> {
 
 /// The named entry of a list; null if there is none.
 fn item<'v>(config: &'v Value, list: &str, kind: &str, name: &str) -> &'v Value {
-    let mut entries = config[list].as_array().into_iter().flatten();
+    let mut entries = config[list].items().iter();
     entries.find(|entry| entry["name"] == name).map_or(&Value::Null, |entry| &entry[kind])
 }
 

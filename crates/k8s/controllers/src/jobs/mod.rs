@@ -11,9 +11,9 @@ mod status;
 
 use std::rc::Rc;
 
-use apimachinery::Value;
 use apimachinery::age::parse_time;
-use client_go::{Api, meta, record};
+use apimachinery::{ResourceExt, Value};
+use client_go::{Api, record};
 use serde_json::json;
 
 use crate::manager::Stores;
@@ -55,7 +55,7 @@ fn pods_of(stores: &Stores, job: &Value) -> Vec<Rc<Value>> {
 }
 
 fn finalizers(pod: &Value) -> impl Iterator<Item = &Value> {
-    pod["metadata"]["finalizers"].as_array().into_iter().flatten()
+    pod["metadata"]["finalizers"].items().iter()
 }
 
 /// Whether it is still to be counted.
@@ -137,7 +137,7 @@ fn backoff_until_s(pods: &[Rc<Value>]) -> i64 {
 }
 
 fn ended_s(pod: &Value) -> Option<i64> {
-    let containers = pod["status"]["containerStatuses"].as_array().into_iter().flatten();
+    let containers = pod["status"]["containerStatuses"].items().iter();
     let ends = containers.map(|it| &it["state"]["terminated"]["finishedAt"]);
     ends.filter_map(|at| parse_time(at.as_str()?)).max()
 }
@@ -148,13 +148,13 @@ fn pod(job: &Value, index: Option<u64>) -> Value {
     let fields = &mut pod["metadata"];
     fields["finalizers"] = json!([TRACKED]);
     let Some(index) = index else { return pod };
-    fields["generateName"] = format!("{}-{index}-", meta(job, "name")).into();
+    fields["generateName"] = format!("{}-{index}-", job.name()).into();
     fields["annotations"][INDEX] = index.to_string().into();
     fields["labels"][INDEX] = index.to_string().into();
-    pod["spec"]["hostname"] = format!("{}-{index}", meta(job, "name")).into();
+    pod["spec"]["hostname"] = format!("{}-{index}", job.name()).into();
     for containers in ["initContainers", "containers"] {
         for container in pod["spec"][containers].as_array_mut().into_iter().flatten() {
-            let mut env = container["env"].as_array().cloned().unwrap_or_default();
+            let mut env = container["env"].items().to_vec();
             let path = format!("metadata.labels['{INDEX}']");
             env.push(json!({
                 "name": "JOB_COMPLETION_INDEX", "valueFrom": { "fieldRef": { "fieldPath": path } },
@@ -167,7 +167,7 @@ fn pod(job: &Value, index: Option<u64>) -> Value {
 
 /// Records events for a job's new conditions.
 async fn tell(api: &Api, stores: &Stores, before: &Value) {
-    let Some(job) = stores.jobs.get(meta(before, "namespace"), meta(before, "name")) else {
+    let Some(job) = stores.jobs.get(before.namespace(), before.name()) else {
         return;
     };
     let has_come = |kind: &str| is_set(&job["status"], kind) && !is_set(&before["status"], kind);
@@ -176,7 +176,7 @@ async fn tell(api: &Api, stores: &Stores, before: &Value) {
     }
     if has_come("Failed") {
         let condition = status::condition(&job["status"], "Failed");
-        let text = |field: &str| condition[field].as_str().unwrap_or_default();
+        let text = |field: &str| condition[field].text();
         record(api, &job, NAME, text("reason"), text("message")).await;
     }
     if has_come("Suspended") {

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use apimachinery::Value;
 use apimachinery::age::parse_time;
-use client_go::{meta, stamp};
+use apimachinery::{ResourceExt, Value};
+use client_go::stamp;
 use serde_json::json;
 
 use super::{INDEX, is_tracked};
@@ -33,7 +33,7 @@ pub(super) struct Tally {
 }
 
 pub(super) fn condition<'s>(status: &'s Value, kind: &str) -> &'s Value {
-    let mut all = status["conditions"].as_array().into_iter().flatten();
+    let mut all = status["conditions"].items().iter();
     all.find(|it| it["type"] == kind).unwrap_or(&Value::Null)
 }
 
@@ -46,7 +46,7 @@ fn is_numbered(job: &Value) -> bool {
 }
 
 fn uids(status: &Value, field: &str) -> Vec<String> {
-    let all = status["uncountedTerminatedPods"][field].as_array().into_iter().flatten();
+    let all = status["uncountedTerminatedPods"][field].items().iter();
     all.filter_map(|uid| Some(uid.as_str()?.to_string())).collect()
 }
 
@@ -55,7 +55,7 @@ fn count(status: &Value, field: &str) -> u64 {
 }
 
 fn index_of(pod: &Value) -> Option<u64> {
-    pod["metadata"]["annotations"][INDEX].as_str()?.parse().ok()
+    pod.annotations()[INDEX].as_str()?.parse().ok()
 }
 
 /// `0-2,5`
@@ -87,14 +87,14 @@ impl Tally {
     /// The counts in a status, including its uncounted terminated pods.
     pub(super) fn of(job: &Value, status: &Value, pods: &[Rc<Value>]) -> Tally {
         let (succeeded, failed) = (uids(status, "succeeded"), uids(status, "failed"));
-        let indexes = parse_indexes(status["completedIndexes"].as_str().unwrap_or_default());
+        let indexes = parse_indexes(status["completedIndexes"].text());
         let mut noted: BTreeSet<String> = succeeded.iter().chain(&failed).cloned().collect();
         if is_numbered(job) {
             let is_in = |pod: &&Rc<Value>| {
                 pod["status"]["phase"] == "Succeeded"
                     && index_of(pod).is_some_and(|index| indexes.contains(&index))
             };
-            noted.extend(pods.iter().filter(is_in).map(|pod| meta(pod, "uid").to_string()));
+            noted.extend(pods.iter().filter(is_in).map(|pod| pod.uid().to_string()));
         }
         Tally {
             succeeded: count(status, "succeeded") + succeeded.len() as u64,
@@ -105,7 +105,7 @@ impl Tally {
     }
 
     pub(super) fn has_noted(&self, pod: &Value) -> bool {
-        self.noted.contains(meta(pod, "uid"))
+        self.noted.contains(pod.uid())
     }
 
     /// How many pods should be running now.
@@ -171,7 +171,7 @@ pub(super) fn next(job: &Value, pods: &[Rc<Value>], now_s: i64) -> Value {
         _ => {}
     }
     let is_counted = tally.noted.iter().all(|uid| {
-        let pod = pods.iter().find(|pod| meta(pod, "uid") == uid);
+        let pod = pods.iter().find(|pod| pod.uid() == uid);
         pod.is_none_or(|pod| !is_tracked(pod))
     });
     if is_counted && terminating == 0 && active == 0 {
@@ -192,7 +192,7 @@ fn note(job: &Value, pods: &[Rc<Value>], status: &mut Value) {
     let tracked: Vec<&Rc<Value>> = pods.iter().filter(|pod| is_tracked(pod)).collect();
     let of = |fits: &dyn Fn(&Value) -> bool| -> Vec<String> {
         let own = tracked.iter().filter(|pod| fits(pod));
-        own.map(|pod| meta(pod, "uid").to_string()).collect()
+        own.map(|pod| pod.uid().to_string()).collect()
     };
     let mut uncounted = json!({});
     for (field, ended) in [("succeeded", of(&has_succeeded)), ("failed", of(&has_failed))] {
@@ -200,7 +200,7 @@ fn note(job: &Value, pods: &[Rc<Value>], status: &mut Value) {
             continue;
         }
         let known = uids(status, field);
-        let is_there = |uid: &String| tracked.iter().any(|pod| meta(pod, "uid") == uid);
+        let is_there = |uid: &String| tracked.iter().any(|pod| pod.uid() == uid);
         let (mut left, done): (Vec<String>, Vec<String>) = known.into_iter().partition(is_there);
         set_counted(status, field, done.len() as u64);
         let new: Vec<String> = ended.into_iter().filter(|uid| !left.contains(uid)).collect();
@@ -210,7 +210,7 @@ fn note(job: &Value, pods: &[Rc<Value>], status: &mut Value) {
         }
     }
     if is_numbered(job) {
-        let mut indexes = parse_indexes(status["completedIndexes"].as_str().unwrap_or_default());
+        let mut indexes = parse_indexes(status["completedIndexes"].text());
         let ended = tracked.iter().filter(|pod| has_succeeded(pod));
         indexes.extend(ended.filter_map(|pod| index_of(pod)));
         if !indexes.is_empty() {
@@ -235,7 +235,7 @@ fn set_counted(status: &mut Value, field: &str, more: u64) {
 }
 
 fn add(status: &mut Value, (kind, reason, message): Verdict, is_true: &str, now: &str) {
-    let mut all = status["conditions"].as_array().cloned().unwrap_or_default();
+    let mut all = status["conditions"].items().to_vec();
     all.retain(|it| it["type"] != kind);
     all.push(json!({
         "lastProbeTime": now, "lastTransitionTime": now, "message": message, "reason": reason,
@@ -287,7 +287,7 @@ fn restarts(spec: &Value, pods: &[Rc<Value>]) -> u64 {
     };
     let of = |pod: &Rc<Value>| -> u64 {
         let all = ["initContainerStatuses", "containerStatuses"].into_iter();
-        let all = all.flat_map(|field| pod["status"][field].as_array().into_iter().flatten());
+        let all = all.flat_map(|field| pod["status"][field].items().iter());
         all.map(|it| count(it, "restartCount")).sum()
     };
     pods.iter().filter(live).map(of).sum()
@@ -327,7 +327,7 @@ mod tests {
     }
 
     fn kinds(status: &Value) -> Vec<&str> {
-        let all = status["conditions"].as_array().into_iter().flatten();
+        let all = status["conditions"].items().iter();
         all.filter_map(|it| it["type"].as_str()).collect()
     }
 

@@ -1,5 +1,6 @@
 //! Generates missing certificates: the `certs/*` phases of `kubeadm init`.
 
+use apimachinery::ResourceExt;
 use pki::extension::{
     AlternativeName, CERT_SIGN, Content, DIGITAL_SIGNATURE, Extension, KEY_ENCIPHERMENT,
 };
@@ -26,7 +27,7 @@ pub(crate) struct Wanted<'w> {
 
 /// A new key of the kind that the configuration asks for.
 pub(crate) fn new_key(context: &Context, config: &Config) -> Outcome<PrivateKey> {
-    let algorithm = config.cluster["encryptionAlgorithm"].as_str().unwrap_or_default();
+    let algorithm = config.cluster["encryptionAlgorithm"].text();
     let seed = context.random(32);
     match algorithm.split_once('-') {
         Some(("ECDSA", "P256")) => Ok(PrivateKey::from_seed(&seed)),
@@ -40,7 +41,7 @@ pub(crate) fn new_key(context: &Context, config: &Config) -> Outcome<PrivateKey>
 
 /// In seconds, from a field such as `certificateValidityPeriod`.
 fn validity_s(config: &Config, field: &str) -> i64 {
-    let text = config.cluster[field].as_str().unwrap_or_default();
+    let text = config.cluster[field].text();
     golang::duration::parse_ns(text).unwrap_or(0) / 1_000_000_000
 }
 

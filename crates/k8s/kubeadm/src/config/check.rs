@@ -2,10 +2,10 @@
 
 use core::net::IpAddr;
 
-use apimachinery::Value;
 use apimachinery::net::parse_cidr;
+use apimachinery::{ResourceExt, Value};
 
-use super::{Config, text};
+use super::Config;
 use crate::copy_certs;
 use crate::failure::Outcome;
 
@@ -94,7 +94,7 @@ impl Faults {
 
     /// Validates the certificate key, if one is set.
     pub(crate) fn certificate_key(&mut self, field: &str, key: &Value) {
-        let key = text(key);
+        let key = key.string();
         if let Some(why) = copy_certs::fault(&key).filter(|_| !key.is_empty()) {
             self.invalid(field, &key, why);
         }
@@ -182,7 +182,7 @@ impl Config {
         if !data_dir.starts_with('/') {
             faults.invalid("etcd.local.dataDir", &data_dir, "path is not absolute");
         }
-        let algorithm = text(&self.cluster["encryptionAlgorithm"]);
+        let algorithm = self.cluster["encryptionAlgorithm"].string();
         if !ALGORITHMS.contains(&algorithm.as_str()) {
             let why = format!(
                 "Invalid encryption algorithm \"{algorithm}\". Must be one of [{}]",

@@ -1,9 +1,9 @@
 //! Configuration defaults (`apis/kubeadm/v1beta4/defaults.go`, `componentconfigs`).
 
-use apimachinery::{Value, yaml};
+use apimachinery::{ResourceExt, Value, yaml};
 use serde_json::json;
 
-use super::{BOOTSTRAP_GROUP, Config, VERSION, check, control_plane_taint, merge, text};
+use super::{BOOTSTRAP_GROUP, Config, VERSION, check, control_plane_taint, merge};
 
 pub(super) const REGISTRY: &str = "registry.k8s.io";
 const SOCKET: &str = "unix:///var/run/containerd/containerd.sock";
@@ -149,7 +149,7 @@ impl Config {
 
     /// Resolves a label such as `stable-1` to the lab's version.
     pub(crate) fn settle_version(&mut self) -> Result<(), String> {
-        let wanted = text(&self.cluster["kubernetesVersion"]);
+        let wanted = self.cluster["kubernetesVersion"].string();
         let version = check::version(&wanted)?;
         self.cluster["kubernetesVersion"] = version.unwrap_or_else(|| VERSION.into()).into();
         Ok(())

@@ -1,10 +1,10 @@
 //! Loads a configuration from flags, a file or a running cluster (`util/config`).
 
 use apimachinery::yaml::Documents;
-use apimachinery::{Value, yaml};
+use apimachinery::{ResourceExt, Value, yaml};
 use serde_json::json;
 
-use super::{Config, check, defaults, merge, schema, text, without_empty};
+use super::{Config, check, defaults, merge, schema, without_empty};
 use crate::context::Context;
 use crate::failure::Outcome;
 
@@ -56,7 +56,7 @@ pub(crate) async fn documents(context: &Context, path: &str) -> Outcome<Vec<Valu
         let document = document.map_err(|why| {
             format!("could not interpret GroupVersionKind; unmarshal error: {why}")
         })?;
-        let (version, kind) = (text(&document["apiVersion"]), text(&document["kind"]));
+        let (version, kind) = (document["apiVersion"].string(), document["kind"].string());
         if !version.contains('/') || kind.is_empty() {
             // Go prints `group/version` even if the group is empty.
             let slash = if version.contains('/') { "" } else { "/" };
@@ -77,7 +77,7 @@ pub(crate) async fn documents(context: &Context, path: &str) -> Outcome<Vec<Valu
     if let Some(why) = twice {
         return Err(why.into());
     }
-    let name = |document: &Value| (text(&document["apiVersion"]), text(&document["kind"]));
+    let name = |document: &Value| (document["apiVersion"].string(), document["kind"].string());
     all.sort_by_key(name);
     for document in &all {
         look(context, document).await?;
@@ -87,7 +87,7 @@ pub(crate) async fn documents(context: &Context, path: &str) -> Outcome<Vec<Valu
 
 /// Warns about unknown fields in a document and rejects invalid ones.
 async fn look(context: &Context, document: &Value) -> Outcome {
-    let (api_version, kind) = (text(&document["apiVersion"]), text(&document["kind"]));
+    let (api_version, kind) = (document["apiVersion"].string(), document["kind"].string());
     let (group, version) = api_version.split_once('/').unwrap_or_default();
     if ["kubelet.config.k8s.io", "kubeproxy.config.k8s.io"].contains(&group) {
         return Ok(());
@@ -116,8 +116,8 @@ async fn look(context: &Context, document: &Value) -> Outcome {
         return Ok(());
     };
     let warning = |why: &str| format!("error unmarshaling configuration {go}: {why}");
-    let tokens = document["bootstrapTokens"].as_array().into_iter().flatten();
-    let mut tokens = tokens.map(|token| text(&token["token"]));
+    let tokens = document["bootstrapTokens"].items().iter();
+    let mut tokens = tokens.map(|token| token["token"].string());
     let bad_token = tokens.find(|token| !token.is_empty() && !check::is_token(token));
     let read = match bad_token {
         Some(token) => Err(not_a_token(&token)),
@@ -271,7 +271,7 @@ impl Config {
     /// Fills in dynamic defaults (node name, address, a random token, the version), then validates.
     fn settle(&mut self, context: &Context) -> Outcome {
         let tokens = self.init["bootstrapTokens"].as_array_mut().into_iter().flatten();
-        for token in tokens.filter(|token| text(&token["token"]).is_empty()) {
+        for token in tokens.filter(|token| token["token"].text().is_empty()) {
             token["token"] = random_token(context).into();
         }
         let name = match self.node() {
@@ -291,7 +291,7 @@ impl Config {
             .into());
         }
         self.settle_version()?;
-        let endpoint = text(&self.cluster["controlPlaneEndpoint"]);
+        let endpoint = self.cluster["controlPlaneEndpoint"].string();
         if !endpoint.is_empty() && !endpoint.contains(':') {
             let port = self.port();
             self.cluster["controlPlaneEndpoint"] = format!("{endpoint}:{port}").into();

@@ -9,7 +9,7 @@ mod defaults;
 mod load;
 mod schema;
 
-use apimachinery::{Value, yaml};
+use apimachinery::{ResourceExt, Value, yaml};
 use serde_json::json;
 
 pub(crate) use check::{Faults, is_token, is_token_id};
@@ -42,28 +42,24 @@ pub(crate) struct Config {
 /// A flag for a program of the control plane.
 pub(crate) type Argument = (String, String);
 
-fn text(value: &Value) -> String {
-    value.as_str().unwrap_or_default().into()
-}
-
 pub(crate) fn texts(value: &Value) -> Vec<String> {
-    value.as_array().into_iter().flatten().map(text).collect()
+    value.items().iter().map(Value::string).collect()
 }
 
 /// `extraArgs`.
 pub(crate) fn arguments(value: &Value) -> Vec<Argument> {
-    let all = value.as_array().into_iter().flatten();
-    all.map(|argument| (text(&argument["name"]), text(&argument["value"]))).collect()
+    let all = value.items().iter();
+    all.map(|argument| (argument["name"].string(), argument["value"].string())).collect()
 }
 
 impl Config {
     pub(crate) fn node(&self) -> String {
-        text(&self.init["nodeRegistration"]["name"])
+        self.init["nodeRegistration"]["name"].string()
     }
 
     /// The advertise address of this node's API server.
     pub(crate) fn address(&self) -> String {
-        text(&self.init["localAPIEndpoint"]["advertiseAddress"])
+        self.init["localAPIEndpoint"]["advertiseAddress"].string()
     }
 
     pub(crate) fn port(&self) -> u64 {
@@ -77,35 +73,35 @@ impl Config {
 
     /// The URL of the control plane endpoint.
     pub(crate) fn server(&self) -> String {
-        match text(&self.cluster["controlPlaneEndpoint"]) {
+        match self.cluster["controlPlaneEndpoint"].string() {
             endpoint if endpoint.is_empty() => self.local_server(),
             endpoint => format!("https://{endpoint}"),
         }
     }
 
     pub(crate) fn certificates(&self) -> String {
-        text(&self.cluster["certificatesDir"])
+        self.cluster["certificatesDir"].string()
     }
 
     pub(crate) fn cluster_name(&self) -> String {
-        text(&self.cluster["clusterName"])
+        self.cluster["clusterName"].string()
     }
 
     pub(crate) fn version(&self) -> String {
-        text(&self.cluster["kubernetesVersion"])
+        self.cluster["kubernetesVersion"].string()
     }
 
     pub(crate) fn data_dir(&self) -> String {
-        text(&self.cluster["etcd"]["local"]["dataDir"])
+        self.cluster["etcd"]["local"]["dataDir"].string()
     }
 
     pub(crate) fn socket(&self) -> String {
-        text(&self.init["nodeRegistration"]["criSocket"])
+        self.init["nodeRegistration"]["criSocket"].string()
     }
 
     /// `podSubnet`, `serviceSubnet`, `dnsDomain`.
     pub(crate) fn network(&self, field: &str) -> String {
-        text(&self.cluster["networking"][field])
+        self.cluster["networking"][field].string()
     }
 
     /// The address at this index in the service subnet, such as 10 for DNS.
@@ -115,13 +111,13 @@ impl Config {
 
     /// The image of a control plane component.
     pub(crate) fn image(&self, name: &str) -> String {
-        let repository = text(&self.cluster["imageRepository"]);
+        let repository = self.cluster["imageRepository"].string();
         let own = match name {
             "etcd" => &self.cluster["etcd"]["local"],
             "coredns" => &self.cluster["dns"],
             _ => &Value::Null,
         };
-        let own_text = |field: &str, otherwise: &str| match text(&own[field]) {
+        let own_text = |field: &str, otherwise: &str| match own[field].string() {
             own if own.is_empty() => otherwise.to_string(),
             own => own,
         };
@@ -151,13 +147,13 @@ impl Config {
 
     /// The bootstrap tokens, as strings.
     pub(crate) fn tokens(&self) -> Vec<String> {
-        let tokens = self.init["bootstrapTokens"].as_array().into_iter().flatten();
-        tokens.map(|token| text(&token["token"])).collect()
+        let tokens = self.init["bootstrapTokens"].items().iter();
+        tokens.map(|token| token["token"].string()).collect()
     }
 
     /// A configured timeout, in microseconds.
     pub(crate) fn timeout_us(&self, field: &str) -> u64 {
-        let ns = golang::duration::parse_ns(&text(&self.init["timeouts"][field])).unwrap_or(0);
+        let ns = golang::duration::parse_ns(self.init["timeouts"][field].text()).unwrap_or(0);
         u64::try_from(ns / 1_000).unwrap_or(0)
     }
 
@@ -195,7 +191,8 @@ fn without_empty(value: &mut Value, kept: &[&str]) {
 
 /// A node's taint as Kubernetes writes it: `KEY=VALUE:EFFECT`.
 pub(crate) fn taint_text(taint: &Value) -> String {
-    let (key, value, effect) = (text(&taint["key"]), text(&taint["value"]), text(&taint["effect"]));
+    let (key, value, effect) =
+        (taint["key"].string(), taint["value"].string(), taint["effect"].string());
     match value.is_empty() {
         true => format!("{key}:{effect}"),
         false => format!("{key}={value}:{effect}"),

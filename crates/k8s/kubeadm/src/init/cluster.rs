@@ -1,7 +1,6 @@
 //! The phases that wait for the new API server and create the cluster's initial objects.
 
-use apimachinery::{Value, yaml};
-use client_go::meta;
+use apimachinery::{ResourceExt, Value, yaml};
 use serde_json::json;
 use sha2::{Digest, Sha256};
 
@@ -141,7 +140,7 @@ pub(crate) async fn mark(context: &Context, config: &Config, admin: &Client) -> 
     let find = async || -> Outcome<Value> { Ok(admin.get(&place).await?) };
     let there = poll(context, config.timeout_us("kubernetesAPICall"), find).await;
     let there = there.while_doing(&format!("error patching Node \"{node}\""))?;
-    let old = there["spec"]["taints"].as_array().into_iter().flatten();
+    let old = there["spec"]["taints"].items().iter();
     let more: Vec<Value> = old.filter(|taint| !taints.contains(taint)).cloned().collect();
     taints.extend(more);
     let labels: serde_json::Map<String, Value> =
@@ -171,12 +170,12 @@ pub(super) async fn tokens(init: &Init) -> Outcome {
     context
         .say("[bootstrap-token] Configuring bootstrap tokens, cluster-info ConfigMap, RBAC Roles")
         .await?;
-    let all = init.config.init["bootstrapTokens"].as_array().into_iter().flatten();
+    let all = init.config.init["bootstrapTokens"].items().iter();
     for token in all {
         let secret = objects::token_secret(token, context.now_s());
         if init.is_dry() {
             // Upstream reads it first, which is only visible in a dry run.
-            let _ = admin.object("Secret", "kube-system", meta(&secret, "name")).await;
+            let _ = admin.object("Secret", "kube-system", secret.name()).await;
         }
         admin.put(&secret).await.while_doing("error updating or creating token")?;
     }
@@ -235,7 +234,7 @@ async fn addon(init: &Init, name: &str, manifest: &str) -> Outcome {
         if let Some(fields) = object["metadata"].as_object_mut() {
             fields.remove("resourceVersion");
         }
-        if meta(&object, "name") == "kube-proxy"
+        if object.name() == "kube-proxy"
             && object["kind"] == "ConfigMap"
             && !init.config.has_own_proxy
         {
@@ -272,7 +271,7 @@ pub(crate) fn join_command(
         kubeconfig::read(context, kubeconfig).while_doing("failed to load kubeconfig")?;
     let cluster = &document["clusters"][0]["cluster"];
     let authority = kubeconfig::authority_of(context, cluster)?;
-    let server = cluster["server"].as_str().unwrap_or_default().replace("https://", "");
+    let server = cluster["server"].text().replace("https://", "");
     let hash = authority_hash(&authority);
     let more = match certificate_key {
         None => String::new(),

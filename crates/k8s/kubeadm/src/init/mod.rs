@@ -19,6 +19,8 @@ pub(crate) use local::data_dir;
 pub(crate) use phases::{FLAGS, PHASES};
 pub(crate) use preflight::{Checks, ignored, pulling};
 
+use apimachinery::ResourceExt;
+
 use crate::certificates::make;
 use crate::config::{Config, texts};
 use crate::context::Context;
@@ -44,7 +46,7 @@ impl Init {
         ignored(&context, &config)?;
         config.check_address()?;
         let is_external = make::is_external(&context, &config)?;
-        let certificate_key = config.init["certificateKey"].as_str().unwrap_or_default();
+        let certificate_key = config.init["certificateKey"].text();
         let certificate_key = RefCell::new(certificate_key.into());
         let is_dry = context.flags.bool("dry-run") || config.init["dryRun"] == true;
         let dry_folder = match is_dry {

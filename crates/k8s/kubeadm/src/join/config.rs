@@ -1,6 +1,6 @@
 //! Loads and validates the `JoinConfiguration`.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
 use crate::config::{
@@ -9,8 +9,6 @@ use crate::config::{
 };
 use crate::context::{ADMIN, Context};
 use crate::failure::{Failure, Outcome};
-
-use super::text;
 
 const BAD_TOKEN: &str = "the bootstrap token is invalid";
 /// Flags without effect for a worker.
@@ -84,7 +82,7 @@ pub(super) async fn load(context: &Context) -> Outcome<Value> {
                 "no JoinConfiguration found in config file \"{path}\"".replace("{path}", path);
             merge(&mut join, &found.ok_or(none)?);
             let discovery = &mut join["discovery"];
-            if text(&discovery["tlsBootstrapToken"]).is_empty() {
+            if discovery["tlsBootstrapToken"].text().is_empty() {
                 discovery["tlsBootstrapToken"] = discovery["bootstrapToken"]["token"].clone();
             }
         }
@@ -94,7 +92,7 @@ pub(super) async fn load(context: &Context) -> Outcome<Value> {
             join["nodeRegistration"][field] = flags.text(flag).into();
         }
     }
-    if text(&join["nodeRegistration"]["name"]).is_empty() {
+    if join["nodeRegistration"]["name"].text().is_empty() {
         join["nodeRegistration"]["name"] = context.process.host_name().to_lowercase().into();
     }
     if !join["controlPlane"].is_null() {
@@ -107,7 +105,7 @@ pub(super) async fn load(context: &Context) -> Outcome<Value> {
 /// Fills in the defaults for a control plane node.
 fn settle(context: &Context, join: &mut Value) {
     let endpoint = &mut join["controlPlane"]["localAPIEndpoint"];
-    if text(&endpoint["advertiseAddress"]).is_empty() {
+    if endpoint["advertiseAddress"].text().is_empty() {
         endpoint["advertiseAddress"] = own_address(context).into();
     }
     if endpoint["bindPort"].is_null() {
@@ -124,7 +122,7 @@ fn check(context: &Context, join: &Value) -> Outcome {
     faults.certificate_key("controlPlane.certificateKey", &join["controlPlane"]["certificateKey"]);
     let discovery = &join["discovery"];
     let (token, file) = (&discovery["bootstrapToken"], &discovery["file"]);
-    let later = text(&discovery["tlsBootstrapToken"]);
+    let later = discovery["tlsBootstrapToken"].string();
     match (token.is_null(), file.is_null()) {
         (true, true) => faults.invalid("discovery", "", "bootstrapToken or file must be set"),
         (false, false) => {
@@ -136,7 +134,7 @@ fn check(context: &Context, join: &Value) -> Outcome {
         check_token(token, &mut faults);
     }
     if !file.is_null() {
-        let path = text(&file["kubeConfigPath"]);
+        let path = file["kubeConfigPath"].string();
         let why = match path.split_once("://") {
             Some(("https", _)) => return Err(Failure::absent("a discovery file from a URL")),
             Some(_) => Some("if a URL is used, the scheme must be https"),
@@ -161,11 +159,11 @@ fn check_token(token: &Value, faults: &mut Faults) {
                    --discovery-token-unsafe-skip-ca-verification flag to continue";
         faults.invalid(&field("caCertHashes"), "", why);
     }
-    let own = text(&token["token"]);
+    let own = token["token"].string();
     if !is_token(&own) {
         faults.invalid(&field("token"), &own, BAD_TOKEN);
     }
-    let endpoint = text(&token["apiServerEndpoint"]);
+    let endpoint = token["apiServerEndpoint"].string();
     if !endpoint.contains(':') {
         let why = format!("address {endpoint}: missing port in address");
         faults.invalid(&field("apiServerEndpoint"), &endpoint, why);

@@ -1,7 +1,9 @@
 //! The join phases that only a control plane node runs (`phases/join/controlplaneprepare.go`,
 //! `controlplanejoin.go`, `waitcontrolplane.go`).
 
-use super::{Join, text};
+use apimachinery::ResourceExt;
+
+use super::Join;
 use crate::api::Client;
 use crate::certificates::shared;
 use crate::config::Config;
@@ -17,7 +19,7 @@ const KUBECONFIGS: [&str; 3] = ["admin.conf", "controller-manager.conf", "schedu
 
 /// The key for downloading the shared certificates; empty if they were copied manually.
 fn certificate_key(join: &Join) -> String {
-    text(&join.join["controlPlane"]["certificateKey"])
+    join.join["controlPlane"]["certificateKey"].string()
 }
 
 /// Checks that the cluster can take another control plane node, and that this machine can be one.
@@ -50,7 +52,7 @@ Please ensure that:
 }
 
 async fn is_ready(join: &Join, config: &Config) -> Outcome {
-    if text(&config.cluster["controlPlaneEndpoint"]).is_empty() {
+    if config.cluster["controlPlaneEndpoint"].text().is_empty() {
         let why = "unable to add a new control plane instance to a cluster that doesn't have a \
                    stable controlPlaneEndpoint address";
         return Err(why.into());

@@ -4,7 +4,7 @@
 //!
 //! The controller manager signs `cluster-info` for each token shortly after the token is created.
 
-use apimachinery::{Value, yaml};
+use apimachinery::{ResourceExt, Value, yaml};
 use client_go::jws;
 use proto::base64::encode_padded;
 use serde_json::json;
@@ -16,8 +16,6 @@ use crate::context::{ADMIN, Context};
 use crate::failure::{Outcome, While};
 use crate::init::authority_hash;
 use crate::kubeconfig;
-
-use super::text;
 
 const FOUND: &str = "couldn't validate the identity of the API Server";
 const NO_CREDENTIALS: &str = "could not find authentication credentials for the TLS bootstrap process. Please use Token \
@@ -37,14 +35,14 @@ pub(super) async fn kubeconfig(context: &Context, join: &Value, is_dry: bool) ->
 
 /// The discovery timeout, as text and in microseconds.
 fn patience(join: &Value) -> (String, u64) {
-    let limit = text(&join["timeouts"]["discovery"]);
+    let limit = join["timeouts"]["discovery"].string();
     let limit_ns = golang::duration::parse_ns(&limit).unwrap_or(0);
     (limit, u64::try_from(limit_ns / 1_000).unwrap_or(0))
 }
 
 /// An item of a kubeconfig's list by its name.
 fn named<'v>(list: &'v Value, name: &Value) -> &'v Value {
-    let mut items = list.as_array().into_iter().flatten();
+    let mut items = list.items().iter();
     items.find(|item| item["name"] == *name).unwrap_or(&Value::Null)
 }
 
@@ -86,7 +84,7 @@ async fn of_file(context: &Context, join: &Value, path: &str) -> Outcome<Value> 
     }
     let user = credentials(context, &named(&given["users"], &current["user"])["user"]);
     let user = user.while_doing(FOUND)?;
-    let server = text(&cluster["server"]);
+    let server = cluster["server"].string();
     let authority = kubeconfig::authority_of(context, cluster).ok();
     let trusted = authority.as_ref().map(|authority| disk::encode(&authority.der));
     let own = trusted.clone().unwrap_or_default();
@@ -106,7 +104,7 @@ async fn of_file(context: &Context, join: &Value, path: &str) -> Outcome<Value> 
         format!("{FOUND}: Abort reading the cluster-info ConfigMap after timeout of {limit}");
     let info = poll(context, limit_us, ask).await.while_doing(&late)?;
     let known = match info {
-        Some(info) => yaml::read(&text(&info["data"]["kubeconfig"])).unwrap_or_default(),
+        Some(info) => yaml::read(info["data"]["kubeconfig"].text()).unwrap_or_default(),
         None => {
             let text = "[discovery] Could not access the cluster-info ConfigMap for refreshing the \
                         cluster-info information, but the TLS cert is valid so proceeding...";
@@ -115,11 +113,11 @@ async fn of_file(context: &Context, join: &Value, path: &str) -> Outcome<Value> 
         }
     };
     let known = &known["clusters"][0]["cluster"];
-    if !known.is_null() && text(&known["server"]) != server {
+    if !known.is_null() && known["server"].string() != server {
         let text = format!(
             "[discovery] the API Server endpoint \"{server}\" in use is different from the endpoint \
              \"{}\" which defined in the cluster-info ConfigMap",
-            text(&known["server"])
+            known["server"].string()
         );
         context.warn("file.go:142", &text).await?;
     }
@@ -127,26 +125,26 @@ async fn of_file(context: &Context, join: &Value, path: &str) -> Outcome<Value> 
         Some(trusted) => trusted,
         None => disk::encode(&kubeconfig::authority_of(context, known)?.der),
     };
-    let user = match text(&join["discovery"]["tlsBootstrapToken"]) {
+    let user = match join["discovery"]["tlsBootstrapToken"].string() {
         token if !token.is_empty() => json!({ "token": token }),
         _ if user.as_object().is_none_or(serde_json::Map::is_empty) => {
             return Err(NO_CREDENTIALS.into());
         }
         _ => user,
     };
-    let name = format!("system:node:{}", text(&join["nodeRegistration"]["name"]));
+    let name = format!("system:node:{}", join["nodeRegistration"]["name"].string());
     Ok(kubeconfig::document(&server, &trusted, "kubernetes", &name, user))
 }
 
 /// Token discovery: fetches the public `cluster-info` and verifies it.
 async fn discover(context: &Context, join: &Value, is_dry: bool) -> Outcome<Value> {
     let token = &join["discovery"]["bootstrapToken"];
-    let url = format!("https://{}", text(&token["apiServerEndpoint"]));
+    let url = format!("https://{}", token["apiServerEndpoint"].string());
     let (_, limit_us) = patience(join);
     let client = Client::of_url(context, &url)?.dry_run_if(context, is_dry);
-    let own = text(&token["token"]);
+    let own = token["token"].string();
     let (id, secret) = own.split_once('.').unwrap_or_default();
-    let signature = |info: &Value| text(&info["data"][format!("jws-kubeconfig-{id}")]);
+    let signature = |info: &Value| info["data"][format!("jws-kubeconfig-{id}")].string();
     let ask = async || {
         let info = client.object("ConfigMap", "kube-public", "cluster-info").await;
         let info = info.while_doing("failed to request the cluster-info ConfigMap")?;
@@ -159,7 +157,7 @@ async fn discover(context: &Context, join: &Value, is_dry: bool) -> Outcome<Valu
         }
     };
     let info = poll(context, limit_us, ask).await?;
-    let text_of_it = text(&info["data"]["kubeconfig"]);
+    let text_of_it = info["data"]["kubeconfig"].string();
     if text_of_it.is_empty() {
         let why = "there is no kubeconfig key in the cluster-info ConfigMap. This API Server isn't \
                    set up for token bootstrapping, can't connect";
@@ -189,8 +187,8 @@ async fn discover(context: &Context, join: &Value, is_dry: bool) -> Outcome<Valu
     }
     let trusted = disk::encode(&authority.der);
     let user = json!({ "token": join["discovery"]["tlsBootstrapToken"] });
-    let name = format!("system:node:{}", text(&join["nodeRegistration"]["name"]));
-    let server = text(&cluster["server"]);
+    let name = format!("system:node:{}", join["nodeRegistration"]["name"].string());
+    let server = cluster["server"].string();
     Ok(kubeconfig::document(&server, &trusted, "kubernetes", &name, user))
 }
 

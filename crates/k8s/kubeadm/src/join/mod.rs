@@ -15,7 +15,7 @@ mod phases;
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
 pub(crate) use phases::{FLAGS, PHASES};
 
@@ -53,10 +53,6 @@ To start administering your cluster from this node, you need to run the followin
 Run 'kubectl get nodes' to see this node join the cluster.
 
 ";
-
-fn text(value: &Value) -> String {
-    value.as_str().unwrap_or_default().into()
-}
 
 /// The state shared by all phases. Data from the cluster is fetched on first use.
 pub(crate) struct Join {
@@ -154,7 +150,7 @@ impl Join {
             .while_doing(what)
             .while_doing("unable to fetch the kubeadm-config ConfigMap")?;
         let endpoint = &join["controlPlane"]["localAPIEndpoint"];
-        let address = text(&endpoint["advertiseAddress"]);
+        let address = endpoint["advertiseAddress"].string();
         let kubelet = kubelet.while_doing(what)?;
         let mut config = Config::of_cluster(context, &cluster, &kubelet, &address)?;
         config.init["nodeRegistration"] = join["nodeRegistration"].clone();

@@ -1,10 +1,11 @@
 //! The join phases of every node (`phases/join/preflight.go`, `kubelet.go`): preflight checks, and
 //! starting the kubelet, which requests a certificate.
 
+use apimachinery::ResourceExt;
 use apimachinery::yaml;
 use proto::base64::decode_padded;
 
-use super::{Join, control_plane, text};
+use super::{Join, control_plane};
 use crate::api::{path, poll};
 use crate::context::KUBERNETES;
 use crate::failure::{Outcome, While};
@@ -21,9 +22,9 @@ pub(super) async fn preflight(join: &Join) -> Outcome {
     for file in ["kubelet.conf", BOOTSTRAP] {
         checks.file(&format!("{KUBERNETES}/{file}")).await?;
     }
-    checks.node(&text(&join.join["nodeRegistration"]["name"])).await?;
+    checks.node(join.join["nodeRegistration"]["name"].text()).await?;
     if !join.is_control_plane() {
-        checks.file(&text(&join.join["caCertPath"])).await?;
+        checks.file(join.join["caCertPath"].text()).await?;
     }
     checks.end().await?;
     let config = join.config().await?;
@@ -47,17 +48,17 @@ pub(super) async fn kubelet_start(join: &Join) -> Outcome {
     context.write(&bootstrap, yaml::write(&kubeconfig), 0o600).while_doing(what)?;
     let authority = match &join.dry_folder {
         Some(folder) => format!("{folder}/ca.crt"),
-        None => text(&join.join["caCertPath"]),
+        None => join.join["caCertPath"].string(),
     };
     if !context.exists(&authority) {
         let trusted = &kubeconfig["clusters"][0]["cluster"]["certificate-authority-data"];
-        let trusted = decode_padded(&text(trusted)).unwrap_or_default();
+        let trusted = decode_padded(trusted.text()).unwrap_or_default();
         let what = "couldn't save the CA certificate to disk";
         context.write(&authority, trusted, 0o644).while_doing(what)?;
     }
     let node = config.node();
     if let Ok(there) = client.get(&path("v1", "Node", "", &node)).await {
-        let mut conditions = there["status"]["conditions"].as_array().into_iter().flatten();
+        let mut conditions = there["status"]["conditions"].items().iter();
         if conditions.any(|it| it["type"] == "Ready" && it["status"] == "True") {
             return Err(format!(
                 "a Node with name \"{node}\" and status \"Ready\" already exists in the cluster. \

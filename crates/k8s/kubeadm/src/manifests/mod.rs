@@ -3,7 +3,7 @@
 
 mod arguments;
 
-use apimachinery::{Value, yaml};
+use apimachinery::{ResourceExt, Value, yaml};
 use serde_json::{Map, json};
 
 use crate::config::{Argument, Config, texts};
@@ -136,7 +136,7 @@ fn mounts(context: &Context, config: &Config, name: &str) -> Vec<Mount> {
     };
     let extra = arguments::component(config, name)["extraVolumes"].as_array().cloned();
     for volume in extra.unwrap_or_default() {
-        let text = |field: &str| volume[field].as_str().unwrap_or_default().to_string();
+        let text = |field: &str| volume[field].string();
         mounts.retain(|mount| mount.name != text("name"));
         mounts.push(Mount {
             name: text("name"),

@@ -9,6 +9,8 @@ mod static_pods;
 
 use std::rc::Rc;
 
+use apimachinery::ResourceExt;
+
 use crate::api::Client;
 use crate::config::{Config, VERSION};
 use crate::context::{ADMIN, Context, KUBERNETES, MANIFESTS};
@@ -142,14 +144,14 @@ async fn health(context: &Context, client: &Client) -> Outcome {
     let label = "node-role.kubernetes.io/control-plane";
     let nodes = client.get("/api/v1/nodes").await;
     let nodes = nodes.while_doing(&format!("could not list nodes labeled with \"{label}\""))?;
-    let all = nodes["items"].as_array().into_iter().flatten();
+    let all = nodes["items"].items().iter();
     let is_ready = |node: &apimachinery::Value| {
-        let mut conditions = node["status"]["conditions"].as_array().into_iter().flatten();
+        let mut conditions = node["status"]["conditions"].items().iter();
         conditions.any(|it| it["type"] == "Ready" && it["status"] == "True")
     };
     let not_ready: Vec<&str> = all
         .filter(|node| !node["metadata"]["labels"][label].is_null() && !is_ready(node))
-        .map(|node| client_go::meta(node, "name"))
+        .map(|node| node.name())
         .collect();
     if !not_ready.is_empty() {
         let text =

@@ -1,6 +1,6 @@
 //! Finds and patches objects for `rollout`, `set` and the node commands (`set.CalculatePatches`).
 
-use apimachinery::{Value, kinds, strategic};
+use apimachinery::{ResourceExt, Value, kinds, strategic};
 use proto::http::Header;
 
 use crate::client::{Request, query};
@@ -106,7 +106,7 @@ pub(super) async fn edit(
 
 /// The pod spec of a pod or workload.
 pub(super) fn pod_spec(object: &mut Value) -> Result<&mut Value, Failure> {
-    let path: &[&str] = match object["kind"].as_str().unwrap_or_default() {
+    let path: &[&str] = match object["kind"].text() {
         "Pod" => &["spec"],
         "CronJob" => &["spec", "jobTemplate", "spec", "template", "spec"],
         "Deployment"

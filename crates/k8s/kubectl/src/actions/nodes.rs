@@ -2,7 +2,7 @@
 //!
 //! Left out: concurrent eviction. Pods are evicted one at a time.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
 use super::change::send;
@@ -182,13 +182,12 @@ async fn can_evict(context: &Context) -> Outcome<bool> {
         return Ok(false);
     }
     let known = context.client().await?.object(Request::get("/api/v1")).await?;
-    let mut known = known["resources"].as_array().into_iter().flatten();
+    let mut known = known["resources"].items().iter();
     Ok(known.any(|one| one["name"] == "pods/eviction"))
 }
 
 fn name(pod: &Value) -> String {
-    let [namespace, name] =
-        ["namespace", "name"].map(|field| pod["metadata"][field].as_str().unwrap_or_default());
+    let [namespace, name] = ["namespace", "name"].map(|field| pod.meta_text(field));
     format!("{namespace}/{name}")
 }
 
@@ -202,16 +201,14 @@ fn note(notes: &mut Vec<(String, Vec<String>)>, why: &str, pod: String) {
 async fn fate(context: &Context, pod: &Value, now_s: i64) -> DrainDecision {
     let flags = &context.flags;
     let (metadata, owner) = (&pod["metadata"], controller(pod));
-    let has_ended =
-        ["Succeeded", "Failed"].contains(&pod["status"]["phase"].as_str().unwrap_or_default());
+    let has_ended = ["Succeeded", "Failed"].contains(&pod["status"]["phase"].text());
     let patience_s = flags.int("skip-wait-for-delete-timeout");
     let deleted_s = unix_s(&metadata["deletionTimestamp"]);
     if patience_s > 0 && deleted_s.is_some_and(|then_s| now_s - then_s > patience_s) {
         return DrainDecision::Stays;
     }
     if let Some(owner) = owner.filter(|owner| owner["kind"] == "DaemonSet" && !has_ended) {
-        let text = |value: &Value| value.as_str().unwrap_or_default().to_string();
-        let (namespace, name) = (text(&metadata["namespace"]), text(&owner["name"]));
+        let (namespace, name) = (metadata["namespace"].string(), owner["name"].string());
         let path = format!("/apis/apps/v1/namespaces/{namespace}/daemonsets/{name}");
         let known = match context.client().await {
             Ok(client) => client.object(Request::get(path)).await,
@@ -233,7 +230,7 @@ async fn fate(context: &Context, pod: &Value, now_s: i64) -> DrainDecision {
     if !metadata["annotations"]["kubernetes.io/config.mirror"].is_null() {
         return DrainDecision::Stays;
     }
-    let volumes = pod["spec"]["volumes"].as_array().map_or(&[][..], Vec::as_slice);
+    let volumes = pod["spec"]["volumes"].items();
     let has_data = !has_ended && volumes.iter().any(|volume| !volume["emptyDir"].is_null());
     if has_data && !flags.bool("delete-emptydir-data") {
         let why = "Pods with local storage (use --delete-emptydir-data to override)";
@@ -250,8 +247,7 @@ async fn fate(context: &Context, pod: &Value, now_s: i64) -> DrainDecision {
 }
 
 async fn remove(context: &Context, pod: &Value, dry_run: DryRun, evicts: bool) -> Outcome {
-    let [namespace, name] =
-        ["namespace", "name"].map(|field| pod["metadata"][field].as_str().unwrap_or_default());
+    let [namespace, name] = ["namespace", "name"].map(|field| pod.meta_text(field));
     let mut options = json!({});
     let grace_s = context.flags.int("grace-period");
     if grace_s >= 0 {

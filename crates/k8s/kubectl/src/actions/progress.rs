@@ -1,28 +1,20 @@
 //! The `rollout status` messages for deployments, daemon sets and stateful sets
 //! (`polymorphichelpers`).
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
 const REVISION: &str = "deployment.kubernetes.io/revision";
-
-fn text(value: &Value) -> &str {
-    value.as_str().unwrap_or_default()
-}
-
-fn int(value: &Value) -> i64 {
-    value.as_i64().unwrap_or_default()
-}
 
 /// A rollout's status message, and whether the rollout is complete.
 pub(super) fn progress(object: &Value, revision: i64) -> Result<(String, bool), String> {
     let (metadata, spec, status) = (&object["metadata"], &object["spec"], &object["status"]);
-    let name = text(&metadata["name"]);
-    let count = |field: &str| int(&status[field]);
-    let is_seen = int(&metadata["generation"]) <= count("observedGeneration");
+    let name = metadata["name"].text();
+    let count = |field: &str| status[field].int();
+    let is_seen = metadata["generation"].int() <= count("observedGeneration");
     let waits = |text: String| Ok((format!("Waiting for {text}...\n"), false));
-    match text(&object["kind"]) {
+    match object["kind"].text() {
         "Deployment" => {
-            let running = text(&metadata["annotations"][REVISION]).parse().unwrap_or(0);
+            let running = metadata["annotations"][REVISION].text().parse().unwrap_or(0);
             if revision > 0 && revision != running {
                 return Err(format!(
                     "desired revision ({revision}) is different from the running revision ({running})"
@@ -31,7 +23,7 @@ pub(super) fn progress(object: &Value, revision: i64) -> Result<(String, bool), 
             if !is_seen {
                 return waits("deployment spec update to be observed".into());
             }
-            let conditions = status["conditions"].as_array().into_iter().flatten();
+            let conditions = status["conditions"].items().iter();
             let mut progressing = conditions.filter(|one| one["type"] == "Progressing");
             if progressing.next().is_some_and(|one| one["reason"] == "ProgressDeadlineExceeded") {
                 return Err(format!("deployment \"{name}\" exceeded its progress deadline"));
@@ -79,9 +71,9 @@ pub(super) fn progress(object: &Value, revision: i64) -> Result<(String, bool), 
             if ready < wanted {
                 return waits(format!("{} pods to be ready", wanted - ready));
             }
-            let (now, new) = (text(&status["currentRevision"]), text(&status["updateRevision"]));
+            let (now, new) = (status["currentRevision"].text(), status["updateRevision"].text());
             let rolling = &spec["updateStrategy"]["rollingUpdate"];
-            let left = wanted - int(&rolling["partition"]);
+            let left = wanted - rolling["partition"].int();
             if !rolling.is_null() {
                 return match updated < left && !rolling["partition"].is_null() {
                     true => waits(format!(
@@ -107,7 +99,7 @@ pub(super) fn progress(object: &Value, revision: i64) -> Result<(String, bool), 
             Ok((text, now == new))
         }
         kind => {
-            let version = text(&object["apiVersion"]);
+            let version = object["apiVersion"].text();
             let group =
                 version.split_once('/').map_or(String::new(), |(group, _)| format!(".{group}"));
             Err(format!("no status viewer has been implemented for {kind}{group}"))

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use apimachinery::{Value, kinds, strategic};
+use apimachinery::{ResourceExt, Value, kinds, strategic};
 
 use crate::client::escaped;
 use crate::context::Context;
@@ -24,7 +24,7 @@ pub(super) struct Revision {
 }
 
 fn cause(object: &Value) -> String {
-    object["metadata"]["annotations"][CAUSE].as_str().unwrap_or_default().into()
+    object.annotations()[CAUSE].text().into()
 }
 
 /// An object's revisions, by revision number.
@@ -65,7 +65,7 @@ pub(super) async fn revisions(
                     Some(kind) => strategic::apply(kind, object, &patch)?,
                     None => object.clone(),
                 };
-                let revision = one["revision"].as_i64().unwrap_or_default();
+                let revision = one["revision"].int();
                 let one = Revision { object: then, cause: cause(one), patch: Some(patch) };
                 found.insert(revision, one);
             }

@@ -3,7 +3,7 @@
 use std::pin::pin;
 use std::task::Poll;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use golang::tabwriter::Columns;
 use proto::http::Header;
 use serde_json::json;
@@ -31,10 +31,6 @@ async fn targets(context: &Context) -> Outcome<Vec<Target>> {
         context.err(format!("No resources found in {namespace} namespace.\n")).await?;
     }
     Ok(targets)
-}
-
-fn text(value: &Value) -> &str {
-    value.as_str().unwrap_or_default()
 }
 
 /// An error prefixed with the object, such as `deployments.apps "web"`.
@@ -282,7 +278,7 @@ async fn follow(context: &Context, target: &Target, revision: i64) -> Outcome {
     let name = format!("metadata.name={}", target.name);
     let query = query(&[
         ("fieldSelector", &name),
-        ("resourceVersion", text(&target.object["metadata"]["resourceVersion"])),
+        ("resourceVersion", target.object.meta_text("resourceVersion")),
         ("watch", "true"),
     ]);
     let path = format!("{}{query}", target.resource.path(&target.namespace));
@@ -303,7 +299,7 @@ async fn follow(context: &Context, target: &Target, revision: i64) -> Outcome {
         };
         let Some(line) = line else { return Err("timed out waiting for the condition".into()) };
         let Ok(event) = serde_json::from_slice::<Value>(&line) else { continue };
-        match text(&event["type"]) {
+        match event["type"].text() {
             "ADDED" | "MODIFIED" => {}
             "DELETED" => return Err("object has been deleted".into()),
             _ => continue,

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use serde_json::{Value as Json, json};
 
 use super::change::{edit, find, pod_spec};
@@ -40,7 +40,7 @@ fn containers(spec: &mut Value, fits: impl Fn(&str) -> bool) -> Vec<&mut Value> 
             }
         }
     }
-    found.retain(|one| fits(one["name"].as_str().unwrap_or_default()));
+    found.retain(|one| fits(one["name"].text()));
     found
 }
 
@@ -189,20 +189,18 @@ pub(super) async fn env(context: &Context) -> Outcome {
     }
     let prefix = flags.text("prefix");
     for variable in new.iter_mut().filter(|_| !prefix.is_empty()) {
-        variable["name"] =
-            json!(format!("{prefix}{}", variable["name"].as_str().unwrap_or_default()));
+        variable["name"] = json!(format!("{prefix}{}", variable["name"].text()));
     }
     let targets = find(context, resources).await?;
     let pattern = flags.text("containers");
     let change = |object: &mut Value| {
         let found = containers(pod_spec(object)?, |name| fits(name, pattern));
         for container in found {
-            let old = container["env"].as_array().cloned().unwrap_or_default();
+            let old = container["env"].items().to_vec();
             let new_one = |old: &Value| new.iter().find(|new| new["name"] == old["name"]);
             let taken = old.iter().find(|old| new_one(old).is_some_and(|new| new != *old));
             if let Some(taken) = taken.filter(|_| !flags.bool("overwrite")) {
-                let [name, value] =
-                    ["name", "value"].map(|field| taken[field].as_str().unwrap_or_default());
+                let [name, value] = ["name", "value"].map(|field| taken[field].text());
                 return Err(Failure::Text(format!(
                     "'{name}' already has a value ({value}), and --overwrite is false"
                 )));
@@ -290,13 +288,12 @@ async fn imported(context: &Context, from: &str, keys: &[String]) -> Outcome<Vec
 
 /// The environment of an object's containers, as `--list` shows it.
 fn listed(object: &mut Value, pattern: &str) -> Outcome<String> {
-    let [kind, name] = [&object["kind"], &object["metadata"]["name"]]
-        .map(|value| value.as_str().unwrap_or_default().to_string());
+    let [kind, name] = [&object["kind"], &object["metadata"]["name"]].map(|value| value.string());
     let mut text = String::new();
     for container in containers(pod_spec(object)?, |name| fits(name, pattern)) {
-        let of = |value: &Value| value.as_str().unwrap_or_default().to_string();
+        let of = |value: &Value| value.string();
         text += &format!("# {kind} {name}, container {}\n", of(&container["name"]));
-        for variable in container["env"].as_array().into_iter().flatten() {
+        for variable in container["env"].items() {
             let (name, from) = (of(&variable["name"]), &variable["valueFrom"]);
             let key = |from: &Value| format!("{}, key {}", of(&from["name"]), of(&from["key"]));
             let source = if from.is_null() {

@@ -1,7 +1,7 @@
 //! `kubectl taint`: adds and removes node taints.
 
-use apimachinery::Value;
 use apimachinery::selector::names;
+use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
 use super::change::send;
@@ -86,7 +86,7 @@ fn parse(specs: &[String]) -> Result<Changes, String> {
             return Err(format!("invalid taint spec: {spec}"));
         }
         if changes.add.iter().any(|known| is_same(known, &new)) {
-            let text = |field: &str| new[field].as_str().unwrap_or_default().to_string();
+            let text = |field: &str| new[field].string();
             let shown = format!("{{{} {} {} <nil>}}", text("key"), text("value"), text("effect"));
             return Err(format!("duplicated taints with the same key and effect: {shown}"));
         }
@@ -99,7 +99,7 @@ fn parse(specs: &[String]) -> Result<Changes, String> {
 fn parse_one(spec: &str) -> Result<Value, String> {
     let fault = || format!("invalid taint spec: {spec}");
     let named = |taint: Value| {
-        let text = |field: &str| taint[field].as_str().unwrap_or_default();
+        let text = |field: &str| taint[field].text();
         let mut faults = names::label_value(text("value"));
         if faults.is_empty() {
             faults = names::label_key(text("key"));
@@ -134,7 +134,7 @@ impl Changes {
         for new in &self.add {
             for old in self.remove.iter().filter(|old| old["key"] == new["key"]) {
                 if old["effect"].is_null() || old["effect"] == new["effect"] {
-                    let text = |field: &str| old[field].as_str().unwrap_or_default().to_string();
+                    let text = |field: &str| old[field].string();
                     conflicts.push(format!("{}={}", text("key"), text("effect")));
                 }
             }
@@ -150,14 +150,14 @@ impl Changes {
 
     /// Updates a node's taints and returns the verb to print.
     fn apply(&self, node: &mut Value, overwrites: bool) -> Outcome<&'static str> {
-        let old = node["spec"]["taints"].as_array().cloned().unwrap_or_default();
+        let old = node["spec"]["taints"].items().to_vec();
         let is_old = |new: &&Value| old.iter().any(|old| is_same(old, new));
         let known: Vec<&str> =
             self.add.iter().filter(is_old).filter_map(|new| new["key"].as_str()).collect();
         if !overwrites && !known.is_empty() {
             return Err(Failure::Text(format!(
                 "node {} already has {} taint(s) with same effect(s) and --overwrite is false",
-                node["metadata"]["name"].as_str().unwrap_or_default(),
+                node.name(),
                 known.join(",")
             )));
         }

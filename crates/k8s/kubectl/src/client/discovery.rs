@@ -1,7 +1,7 @@
 //! API discovery (`/api`, `/apis` and each version's resources), and the mapping from command-line
 //! arguments to resources, after `restmapper` and cli-runtime's `mappingFor`.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
 use super::cache::Cache;
@@ -55,7 +55,7 @@ impl Discovery {
             Ok(groups) => groups,
         };
         if let Some(core) = core {
-            let versions = core["versions"].as_array().into_iter().flatten();
+            let versions = core["versions"].items().iter();
             let versions: Vec<Value> = versions
                 .map(|version| json!({"groupVersion": version, "version": version}))
                 .collect();
@@ -97,7 +97,7 @@ impl Discovery {
     }
 
     fn add(&mut self, group: &str, version: &str, list: &Value) {
-        let rows = list["resources"].as_array().into_iter().flatten();
+        let rows = list["resources"].items().iter();
         self.resources.extend(rows.map(|row| Resource::read(group, version, row)));
     }
 
@@ -161,15 +161,15 @@ fn file_of(group: &str, version: &str) -> String {
 
 fn read_groups(list: &Value) -> Vec<Group> {
     let read = |group: &Value| {
-        let listed = group["versions"].as_array().into_iter().flatten();
+        let listed = group["versions"].items().iter();
         let versions = listed.filter_map(|version| version["version"].as_str());
         let versions: Vec<String> = versions.map(Into::into).collect();
         let preferred = group["preferredVersion"]["version"].as_str();
         let preferred = preferred.or(versions.first().map(String::as_str)).unwrap_or_default();
-        let (name, preferred) = (group["name"].as_str().unwrap_or_default(), preferred.into());
+        let (name, preferred) = (group["name"].text(), preferred.into());
         Group { name: name.into(), versions, preferred }
     };
-    list["groups"].as_array().into_iter().flatten().map(read).collect()
+    list["groups"].items().iter().map(read).collect()
 }
 
 /// Awaits several futures concurrently.

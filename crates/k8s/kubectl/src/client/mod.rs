@@ -12,8 +12,8 @@ mod trace;
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use apimachinery::Value;
 use apimachinery::status::Status;
+use apimachinery::{ResourceExt, Value};
 use posix::Stream;
 use proto::http::{Header, Response};
 
@@ -187,7 +187,7 @@ impl Client {
         context: &Context,
         object: &Value,
     ) -> Outcome<Option<Resource>> {
-        let text = |name: &str| object[name].as_str().unwrap_or_default();
+        let text = |name: &str| object[name].text();
         let (api_version, kind) = (text("apiVersion"), text("kind"));
         self.look_up(context, |discovery| discovery.of(api_version, kind).cloned()).await
     }

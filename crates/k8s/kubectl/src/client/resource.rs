@@ -1,6 +1,6 @@
 //! An API resource, as reported by discovery.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
 /// A row of `kubectl api-resources`, or a subresource (`pods/log`).
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -20,9 +20,9 @@ pub(crate) struct Resource {
 
 impl Resource {
     pub(super) fn read(group: &str, version: &str, value: &Value) -> Resource {
-        let text = |name: &str| value[name].as_str().unwrap_or_default().to_string();
+        let text = |name: &str| value[name].string();
         let texts = |name: &str| {
-            let items = value[name].as_array().into_iter().flatten();
+            let items = value[name].items().iter();
             items.filter_map(Value::as_str).map(String::from).collect()
         };
         let singular = match text("singularName") {
@@ -44,7 +44,7 @@ impl Resource {
 
     /// The resource of an object, from the built-in table instead of discovery.
     pub(crate) fn known(object: &Value) -> Resource {
-        let text = |name: &str| object[name].as_str().unwrap_or_default();
+        let text = |name: &str| object[name].text();
         let (api_version, kind) = (text("apiVersion"), text("kind"));
         let (group, version) = api_version.split_once('/').unwrap_or(("", api_version));
         let singular = kind.to_lowercase();

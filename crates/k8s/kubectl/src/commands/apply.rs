@@ -4,7 +4,7 @@
 //! Left out: `--prune` and apply sets. The migration of field managers to server-side apply is in
 //! the `csaupgrade` module.
 
-use apimachinery::{Value, kinds, patch, strategic};
+use apimachinery::{ResourceExt, Value, kinds, patch, strategic};
 use serde_json::json;
 
 use super::delete::Deletion;
@@ -138,7 +138,7 @@ async fn apply(
     mut target: Target,
 ) -> Outcome<(Value, &'static str)> {
     if target.name.is_empty() {
-        let generated = target.object["metadata"]["generateName"].as_str().unwrap_or_default();
+        let generated = target.object.meta_text("generateName");
         if !generated.is_empty() {
             return Err(Failure::Text(format!(
                 "from {generated}: cannot use generate name with apply"
@@ -165,7 +165,7 @@ async fn apply(
             return Err(failure.about(&doing, &target.source));
         }
     };
-    let annotation = current["metadata"]["annotations"][LAST_APPLIED].as_str();
+    let annotation = current.annotations()[LAST_APPLIED].as_str();
     if annotation.is_none() {
         let (resource, name) = (&target.resource.name, &target.name);
         let text = format!(
@@ -197,7 +197,7 @@ async fn apply(
 
 /// The three-way patch from the live object to the manifest.
 fn difference(original: &Value, modified: &Value, current: &Value) -> Outcome<(Patch, Value)> {
-    let text = |name: &str| modified[name].as_str().unwrap_or_default();
+    let text = |name: &str| modified[name].text();
     match kinds::kind(text("apiVersion"), text("kind")) {
         Some(kind) => {
             let patch = strategic::three_way(kind, original, modified, current)?;
@@ -212,7 +212,7 @@ pub(super) fn locally(object: &Value, kind: Patch, patch: &Value) -> Result<Valu
     let mut patched = object.clone();
     match kind {
         Patch::Strategic => {
-            let text = |name: &str| object[name].as_str().unwrap_or_default();
+            let text = |name: &str| object[name].text();
             let Some(known) = kinds::kind(text("apiVersion"), text("kind")) else {
                 let (api_version, kind) = (text("apiVersion"), text("kind"));
                 return Err(format!(
@@ -243,7 +243,7 @@ async fn warn_of_deletion(context: &Context, object: &Value) -> Outcome {
     if metadata["deletionTimestamp"].is_null() {
         return Ok(());
     }
-    let name = metadata["name"].as_str().unwrap_or_default();
+    let name = metadata["name"].text();
     let text =
         format!("Warning: Detected changes to resource {name} which is currently being deleted.\n");
     context.err(text).await
@@ -276,7 +276,7 @@ pub(super) async fn view(context: &Context) -> Outcome {
     let found = crate::requested::find(context, rules, true).await?;
     all(found.failures)?;
     for target in found.targets {
-        let annotation = target.object["metadata"]["annotations"][LAST_APPLIED].as_str();
+        let annotation = target.object.annotations()[LAST_APPLIED].as_str();
         let Some(annotation) = annotation else {
             return Err(Failure::Text(format!(
                 "no last-applied-configuration annotation found on resource: {}",

@@ -1,6 +1,7 @@
 //! `kubectl certificate approve` and `deny`, for certificate signing requests. `--force` has no
 //! effect here: an existing condition is not added again.
 
+use apimachinery::ResourceExt;
 use golang::time::iso8601_ms;
 use serde_json::json;
 
@@ -35,7 +36,7 @@ async fn judge(
     let client = context.client().await?;
     for target in &found.targets {
         let mut object = target.object.clone();
-        let conditions = object["status"]["conditions"].as_array().cloned().unwrap_or_default();
+        let conditions = object["status"]["conditions"].items().to_vec();
         let has = |name: &str| conditions.iter().any(|condition| condition["type"] == name);
         if has(other) {
             let name = &target.name;

@@ -3,7 +3,7 @@
 //!
 //! Left out: symbolic links and globs.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use posix::ustar::{self, Entry};
 use posix::{ByteString, Kind};
 
@@ -201,7 +201,7 @@ impl<'c> Remote<'c> {
         };
         let mut pod = Target { resource, namespace, name: spec.pod.into(), ..Target::default() };
         pod.object = client.object(Request::get(pod.path())).await?;
-        let phase = pod.object["status"]["phase"].as_str().unwrap_or_default();
+        let phase = pod.object["status"]["phase"].text();
         if ["Succeeded", "Failed"].contains(&phase) {
             return Err(format!(
                 "cannot exec into a container in a completed pod; current phase is {phase}"

@@ -1,7 +1,7 @@
 //! Migrates an object from client-side to server-side apply by moving its fields to the new manager
 //! (`client-go/util/csaupgrade`). Failures are only warnings.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
 use super::write::{LAST_APPLIED, Patch, Writer};
@@ -60,7 +60,7 @@ fn owners<'o>(object: &'o Value, operation: &str) -> Vec<&'o str> {
         let annotations = &entry["fieldsV1"]["f:metadata"]["f:annotations"];
         entry["operation"] == operation && !annotations[format!("f:{LAST_APPLIED}")].is_null()
     };
-    let entries = object["metadata"]["managedFields"].as_array().into_iter().flatten();
+    let entries = object["metadata"]["managedFields"].items().iter();
     entries.filter(owns).filter_map(|entry| entry["manager"].as_str()).collect()
 }
 
@@ -85,7 +85,7 @@ async fn migrate(writer: &Writer<'_>, target: &Target, object: &Value) -> Outcom
     let old: Vec<String> = owners(object, "Update").into_iter().map(String::from).collect();
     let mut object = object.clone();
     for tried in 1.. {
-        let before = object["metadata"]["managedFields"].as_array().cloned().unwrap_or_default();
+        let before = object["metadata"]["managedFields"].items().to_vec();
         let mut entries = before.clone();
         old.iter().for_each(|name| adopt(&mut entries, name, &writer.manager));
         if entries == before {

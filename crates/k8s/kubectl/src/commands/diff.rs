@@ -1,7 +1,7 @@
 //! `kubectl diff`: compares live objects with the result of applying the manifests, using `diff -u
 //! -N`. Left out: `--prune`.
 
-use apimachinery::{Value, kinds, patch, strategic, yaml};
+use apimachinery::{ResourceExt, Value, kinds, patch, strategic, yaml};
 use posix::{ByteString, path};
 
 use super::write::{LAST_APPLIED, Patch, Writer, save_config};
@@ -99,7 +99,7 @@ async fn merged(
         return writer.patch_with(target, Patch::Apply, &body, &[("force", force)]).await;
     }
     let Some(live) = live else { return writer.create(target).await };
-    let annotation = live["metadata"]["annotations"][LAST_APPLIED].as_str();
+    let annotation = live.annotations()[LAST_APPLIED].as_str();
     let original = annotation.and_then(|text| serde_json::from_str(text).ok());
     let original: Value = original.unwrap_or_else(|| serde_json::json!({}));
     // The last-applied annotation itself must not show up in the diff.
@@ -112,7 +112,7 @@ async fn merged(
     {
         annotations.remove(LAST_APPLIED);
     }
-    let text = |name: &str| modified[name].as_str().unwrap_or_default();
+    let text = |name: &str| modified[name].text();
     let (kind, difference) = match kinds::kind(text("apiVersion"), text("kind")) {
         Some(kind) => (Patch::Strategic, strategic::three_way(kind, &original, &modified, live)?),
         None => (Patch::Merge, patch::three_way(&original, &modified, live)),

@@ -2,7 +2,7 @@
 //! `KUBE_EDITOR` or `EDITOR`, or else the lab's built-in editor. Left out: `apply
 //! edit-last-applied`, and `-o` formats other than YAML.
 
-use apimachinery::{Value, kinds, patch, strategic, yaml};
+use apimachinery::{ResourceExt, Value, kinds, patch, strategic, yaml};
 use posix::ByteString;
 use serde_json::json;
 
@@ -99,7 +99,7 @@ async fn send(context: &Context, writer: &Writer<'_>, target: &Target, edited: &
     }
     let mut edited = edited.clone();
     context.record(&mut edited);
-    let text = |name: &str| before[name].as_str().unwrap_or_default();
+    let text = |name: &str| before[name].text();
     let (kind, difference) = match kinds::kind(text("apiVersion"), text("kind")) {
         Some(kind) => (Patch::Strategic, strategic::diff(kind, &before, &edited)?),
         None => (Patch::Merge, patch::diff(&before, &edited)),
@@ -126,8 +126,7 @@ async fn told(
             let causes = status.details.as_ref().and_then(|details| details["causes"].as_array());
             let mut text = format!("# {what} was not valid:\n");
             for cause in causes.into_iter().flatten() {
-                let part =
-                    |name: &str| cause[name].as_str().unwrap_or_default().replace('\n', "\n# ");
+                let part = |name: &str| cause[name].text().replace('\n', "\n# ");
                 text.push_str(&format!("# * {}: {}\n", part("field"), part("message")));
             }
             Ok(text + "#\n")

@@ -1,7 +1,7 @@
 //! `kubectl events` (`pkg/cmd/events`): lists events, oldest first.
 
-use apimachinery::Value;
 use apimachinery::age::{human, parse_time};
+use apimachinery::{ResourceExt, Value};
 use golang::tabwriter::Columns;
 use serde_json::json;
 
@@ -36,7 +36,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
         }
     };
     let is_shown = |event: &Value| {
-        let kind = event["type"].as_str().unwrap_or_default();
+        let kind = event["type"].text();
         types.is_empty() || types.iter().any(|name| name.eq_ignore_ascii_case(kind))
     };
     let printer = match flags.text("output") {
@@ -112,7 +112,7 @@ fn age(time: &Value, now_s: i64) -> String {
 }
 
 fn row(event: &Value, has_namespace: bool, now_s: i64) -> String {
-    let text = |value: &Value| value.as_str().unwrap_or_default().trim().to_string();
+    let text = |value: &Value| value.text().trim().to_string();
     let first = match &event["eventTime"] {
         Value::Null => &event["firstTimestamp"],
         time => time,

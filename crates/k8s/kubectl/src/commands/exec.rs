@@ -5,7 +5,7 @@
 use std::pin::pin;
 use std::task::Poll;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use posix::Stream;
 
 use super::pods;
@@ -60,7 +60,7 @@ async fn join(context: &Context, verb: &str) -> Outcome {
     }
     let Some(target) = found.targets.pop() else { return Err("pod not found".into()) };
     let pod = pods::of(context, target).await?;
-    let phase = pod.object["status"]["phase"].as_str().unwrap_or_default();
+    let phase = pod.object["status"]["phase"].text();
     if ["Succeeded", "Failed"].contains(&phase) {
         let doing = if verb == "exec" { "exec into" } else { "attach" };
         let text =
@@ -143,11 +143,11 @@ async fn read(context: &Context, stream: &dyn Stream) -> Outcome {
 pub(super) async fn end(context: &Context, status: &[u8]) -> Outcome {
     const UNKNOWN: &str = "error stream protocol error: unknown error";
     let status: Value = serde_json::from_slice(status).unwrap_or_default();
-    let text = |name: &str| status[name].as_str().unwrap_or_default();
+    let text = |name: &str| status[name].text();
     match (text("status"), text("reason")) {
         ("Success", _) => Ok(()),
         ("Failure", "NonZeroExitCode") => {
-            let causes = status["details"]["causes"].as_array().into_iter().flatten();
+            let causes = status["details"]["causes"].items().iter();
             let mut codes = causes.filter(|cause| cause["reason"] == "ExitCode");
             let code = codes.next().and_then(|cause| cause["message"].as_str()?.parse().ok());
             let Some(code) = code else { return Err(UNKNOWN.into()) };

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use apimachinery::{Value, patch};
+use apimachinery::{ResourceExt, Value, patch};
 
 use super::write::{Patch, Writer};
 use crate::context::{Context, DryRun};
@@ -185,7 +185,7 @@ fn listed(target: &Target, marks: &Marks, is_single: bool) -> String {
     }
     let there = target.object["metadata"][marks.field].as_object().into_iter().flatten();
     for (name, value) in there {
-        text.push_str(&format!("{indent}{name}={}\n", value.as_str().unwrap_or_default()));
+        text.push_str(&format!("{indent}{name}={}\n", value.text()));
     }
     text
 }

@@ -1,6 +1,6 @@
 //! Selects the pod and container for `exec`, `attach` and `logs`.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
 use crate::client::{Request, query};
 use crate::context::Context;
@@ -28,7 +28,7 @@ pub(super) async fn all_of(context: &Context, target: Target) -> Outcome<Vec<Tar
         selector => selector,
     };
     let pairs = selector.as_object().into_iter().flatten();
-    let pairs = pairs.map(|(name, value)| format!("{name}={}", value.as_str().unwrap_or_default()));
+    let pairs = pairs.map(|(name, value)| format!("{name}={}", value.text()));
     let labels = pairs.collect::<Vec<_>>().join(",");
     if labels.is_empty() {
         return Err(format!("no pods of {} are known", target.about()).into());
@@ -41,11 +41,11 @@ pub(super) async fn all_of(context: &Context, target: Target) -> Outcome<Vec<Tar
     let pod = |object: &Value| Target {
         resource: resource.clone(),
         namespace: target.namespace.clone(),
-        name: object["metadata"]["name"].as_str().unwrap_or_default().into(),
+        name: object.name().into(),
         object: object.clone(),
         ..Target::default()
     };
-    match list["items"].as_array().into_iter().flatten().map(pod).collect::<Vec<_>>() {
+    match list["items"].items().iter().map(pod).collect::<Vec<_>>() {
         pods if pods.is_empty() => Err("timed out waiting for the condition".into()),
         pods => Ok(pods),
     }
@@ -54,7 +54,7 @@ pub(super) async fn all_of(context: &Context, target: Target) -> Outcome<Vec<Tar
 /// The names of a pod's containers, in the order in which they start.
 pub(super) fn containers(pod: &Target) -> Vec<String> {
     let names = |field: &str| {
-        let all = pod.object["spec"][field].as_array().into_iter().flatten();
+        let all = pod.object["spec"][field].items().iter();
         all.filter_map(|container| container["name"].as_str()).map(String::from).collect::<Vec<_>>()
     };
     [names("initContainers"), names("containers"), names("ephemeralContainers")].concat()
@@ -65,7 +65,7 @@ pub(super) fn containers(pod: &Target) -> Vec<String> {
 pub(super) async fn container(context: &Context, pod: &Target, name: &str) -> Outcome<String> {
     let spec = &pod.object["spec"];
     let names = |field: &str, note: &str| -> Vec<String> {
-        let all = spec[field].as_array().into_iter().flatten();
+        let all = spec[field].items().iter();
         let names = all.filter_map(|container| container["name"].as_str());
         names.map(|name| format!("{name}{note}")).collect()
     };

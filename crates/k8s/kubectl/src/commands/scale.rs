@@ -1,5 +1,6 @@
 //! `kubectl scale`.
 
+use apimachinery::ResourceExt;
 use serde_json::json;
 
 use super::waiting::limit_us;
@@ -59,11 +60,11 @@ async fn scale(context: &Context, target: &Target, dry_run: DryRun) -> Outcome {
         client.object(request.about(target.about())).await?;
     } else {
         let mut scale = client.object(Request::get(&path).about(target.about())).await?;
-        let there = scale["spec"]["replicas"].as_i64().unwrap_or(0);
+        let there = scale["spec"]["replicas"].int();
         if current != -1 && current != there {
             return Err(Failure::Text(format!("Expected replicas to be {current}, was {there}")));
         }
-        let there = scale["metadata"]["resourceVersion"].as_str().unwrap_or_default().to_string();
+        let there = scale["metadata"]["resourceVersion"].string();
         if !version.is_empty() && version != there {
             return Err(Failure::Text(format!(
                 "Expected resource version to be {version}, was {there}"
@@ -79,7 +80,7 @@ async fn scale(context: &Context, target: &Target, dry_run: DryRun) -> Outcome {
     let until_us = context.process.kernel.now_us() + limit_us(flags.duration_ns("timeout"));
     loop {
         let scale = client.object(Request::get(&path)).await?;
-        let is_there = scale["status"]["replicas"].as_i64().unwrap_or(0) == wanted;
+        let is_there = scale["status"]["replicas"].int() == wanted;
         if scale["spec"]["replicas"].as_i64() != Some(wanted) || is_there {
             return Ok(());
         }

@@ -1,6 +1,7 @@
 //! Commands that query the server itself: `api-resources`, `api-versions`, `cluster-info`, `auth
 //! can-i`, `auth whoami`.
 
+use apimachinery::ResourceExt;
 use golang::tabwriter::Columns;
 use serde_json::json;
 
@@ -104,9 +105,9 @@ pub(super) async fn info(context: &Context) -> Outcome {
     };
     let url = client.url();
     let mut text = format!("Kubernetes control plane is running at {url}\n");
-    for service in services["items"].as_array().into_iter().flatten() {
-        let (metadata, labels) = (&service["metadata"], &service["metadata"]["labels"]);
-        let name = metadata["name"].as_str().unwrap_or_default();
+    for service in services["items"].items() {
+        let (metadata, labels) = (&service["metadata"], service.labels());
+        let name = metadata["name"].text();
         let title = labels["kubernetes.io/name"].as_str().unwrap_or(name);
         let port = service["spec"]["ports"][0]["name"].as_str();
         let port = port.map(|port| format!(":{port}")).unwrap_or_default();
@@ -179,8 +180,8 @@ pub(super) async fn who(context: &Context) -> Outcome {
         return Printer::new(context, "").await?.print(context, &answer).await;
     }
     let user = &answer["status"]["userInfo"];
-    let name = user["username"].as_str().unwrap_or_default();
-    let groups = user["groups"].as_array().into_iter().flatten();
+    let name = user["username"].text();
+    let groups = user["groups"].items().iter();
     let groups: Vec<&str> = groups.filter_map(|group| group.as_str()).collect();
     let mut text = format!("ATTRIBUTE\tVALUE\nUsername\t{name}\n");
     if !groups.is_empty() {

@@ -1,7 +1,7 @@
 //! `kubectl top`: CPU and memory usage of nodes and pods, if the server has the metrics API. Left
 //! out: `--containers`, `--sum`, `--show-swap`, `--field-selector`.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use golang::tabwriter::Columns;
 
 use crate::client::{Request, query};
@@ -18,7 +18,7 @@ pub(super) async fn node(context: &Context) -> Outcome {
     let total = if context.flags.bool("show-capacity") { "capacity" } else { "allocatable" };
     let mut text = head(context, "NAME\tCPU(cores)\tCPU(%)\tMEMORY(bytes)\tMEMORY(%)\t\n");
     for one in measured {
-        let name = one["metadata"]["name"].as_str().unwrap_or_default();
+        let name = one.name();
         let node = client.object(Request::get(format!("/api/v1/nodes/{name}"))).await?;
         let share = |resource: &str| {
             let used = amount(&one["usage"][resource]).map_or(0, |amount| amount.milli());
@@ -53,9 +53,9 @@ pub(super) async fn pod(context: &Context) -> Outcome {
     let column = if is_everywhere { "NAMESPACE\t" } else { "" };
     let mut text = head(context, &format!("{column}NAME\tCPU(cores)\tMEMORY(bytes)\t\n"));
     for one in measured {
-        let field = |name: &str| one["metadata"][name].as_str().unwrap_or_default().to_string();
+        let field = |name: &str| one["metadata"][name].string();
         let place = if is_everywhere { field("namespace") + "\t" } else { String::new() };
-        let containers = one["containers"].as_array().into_iter().flatten();
+        let containers = one["containers"].items().iter();
         let uses: Vec<&Value> = containers.map(|container| &container["usage"]).collect();
         let (cpu, memory) = usage(&uses);
         text.push_str(&format!("{place}{}\t{cpu}\t{memory}\t\n", field("name")));
@@ -96,12 +96,12 @@ async fn measured(context: &Context, kind: &str, scope: &str) -> Outcome<Vec<Val
         _ => return Err(context.usage(format!("{} [NAME | -l label]", kind.trim_end_matches('s')))),
     };
     let used = |one: &Value| {
-        let containers = one["containers"].as_array().into_iter().flatten();
+        let containers = one["containers"].items().iter();
         let uses = containers.map(|container| &container["usage"]).chain([&one["usage"]]);
         uses.filter_map(|usage| amount(&usage[sort_by])).map(|amount| amount.milli()).sum::<i128>()
     };
     let name = |one: &Value| {
-        let field = |name: &str| one["metadata"][name].as_str().unwrap_or_default().to_string();
+        let field = |name: &str| one["metadata"][name].string();
         (field("namespace"), field("name"))
     };
     all.sort_by_key(|one| (std::cmp::Reverse(used(one)), name(one)));

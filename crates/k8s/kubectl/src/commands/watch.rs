@@ -1,6 +1,6 @@
 //! `kubectl get --watch`: prints the current objects, then their changes until interrupted.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
 use super::get::is_table;
@@ -106,7 +106,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
     let mut is_known = name.is_some();
     while let Some(line) = lines.next().await {
         let Ok(mut event) = serde_json::from_slice::<Value>(&line) else { continue };
-        let kind = event["type"].as_str().unwrap_or_default().to_string();
+        let kind = event["type"].string();
         if kind == "BOOKMARK" || std::mem::take(&mut is_known) {
             continue;
         }

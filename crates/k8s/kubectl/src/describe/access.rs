@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
 use super::config::cluster_head;
 use super::page::Page;
-use super::value::{items, text, texts};
+use super::value::texts;
 
 /// The key of a table row.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
@@ -48,7 +48,7 @@ pub(super) fn role(role: &Value) -> Page {
 /// Groups verbs by row, in order of first appearance.
 fn by_line(role: &Value) -> BTreeMap<Line<'_>, Vec<&str>> {
     let mut lines: BTreeMap<Line<'_>, Vec<&str>> = BTreeMap::new();
-    for rule in items(&role["rules"]) {
+    for rule in role["rules"].items() {
         let verbs = texts(&rule["verbs"]);
         let names = match texts(&rule["resourceNames"]) {
             names if names.is_empty() => vec![None],
@@ -83,13 +83,13 @@ fn add<'a>(known: &mut Vec<&'a str>, verbs: &[&'a str]) {
 pub(super) fn binding(binding: &Value) -> Page {
     let mut page = cluster_head(binding);
     page.line(0, "Role:");
-    page.field(1, "Kind", text(&binding["roleRef"]["kind"]));
-    page.field(1, "Name", text(&binding["roleRef"]["name"]));
+    page.field(1, "Kind", binding["roleRef"]["kind"].text());
+    page.field(1, "Name", binding["roleRef"]["name"].text());
     page.line(0, "Subjects:");
     page.heads(1, &["Kind", "Name", "Namespace"]);
-    for subject in items(&binding["subjects"]) {
+    for subject in binding["subjects"].items() {
         let [kind, name, namespace] =
-            ["kind", "name", "namespace"].map(|field| text(&subject[field]));
+            ["kind", "name", "namespace"].map(|field| subject[field].text());
         page.line(1, format!("{kind}\t{name}\t{namespace}"));
     }
     page

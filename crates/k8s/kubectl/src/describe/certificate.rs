@@ -1,7 +1,7 @@
 //! Describes certificate signing requests and the server's IP address allocation objects.
 
-use apimachinery::Value;
 use apimachinery::age::human;
+use apimachinery::{ResourceExt, Value};
 use pki::extension::{AlternativeName, Content};
 use pki::{Request, pem};
 use proto::base64::decode_padded;
@@ -10,7 +10,7 @@ use super::config::{cluster_head, conditions};
 use super::page::Page;
 use super::related::Describer;
 use super::time::date;
-use super::value::{items, joined, label_set, text};
+use super::value::{joined, label_set};
 use crate::client::Failure;
 
 pub(super) async fn signing_request(
@@ -19,7 +19,7 @@ pub(super) async fn signing_request(
 ) -> Result<Page, Failure> {
     let (metadata, spec, status) = (&object["metadata"], &object["spec"], &object["status"]);
     let events = describer.events(object).await;
-    let file = decode_padded(text(&spec["request"])).unwrap_or_default();
+    let file = decode_padded(spec["request"].text()).unwrap_or_default();
     let request = match &pem::blocks(&file)[..] {
         [block, ..] if block.label == "CERTIFICATE REQUEST" => {
             Request::parse(&block.bytes).map_err(|error| error.to_string())
@@ -28,18 +28,18 @@ pub(super) async fn signing_request(
     };
     let request = request.map_err(|why| format!("Error parsing CSR: {why}"))?;
     let mut page = Page::default();
-    page.field(0, "Name", text(&metadata["name"]));
+    page.field(0, "Name", metadata["name"].text());
     page.field(0, "Labels", label_set(&metadata["labels"]));
     page.field(0, "Annotations", label_set(&metadata["annotations"]));
     page.field(0, "CreationTimestamp", date(&metadata["creationTimestamp"]));
-    page.field(0, "Requesting User", text(&spec["username"]));
-    if !text(&spec["signerName"]).is_empty() {
-        page.field(0, "Signer", text(&spec["signerName"]));
+    page.field(0, "Requesting User", spec["username"].text());
+    if !spec["signerName"].text().is_empty() {
+        page.field(0, "Signer", spec["signerName"].text());
     }
     if let Some(seconds) = spec["expirationSeconds"].as_i64() {
         page.field(0, "Requested Duration", human(seconds));
     }
-    let has = |kind: &str| items(&status["conditions"]).iter().any(|one| one["type"] == kind);
+    let has = |kind: &str| status["conditions"].items().iter().any(|one| one["type"] == kind);
     let mut state = match (has("Denied"), has("Approved")) {
         (true, _) => "Denied",
         (_, true) => "Approved",
@@ -49,7 +49,7 @@ pub(super) async fn signing_request(
     if has("Failed") {
         state += ",Failed";
     }
-    if !text(&status["certificate"]).is_empty() {
+    if !status["certificate"].text().is_empty() {
         state += ",Issued";
     }
     page.field(0, "Status", state);
@@ -110,7 +110,7 @@ pub(super) async fn service_cidr(describer: &Describer<'_>, object: &Value) -> P
     let events = describer.events(object).await;
     let mut page = cluster_head(object);
     page.field(0, "CIDRs", joined(&object["spec"]["cidrs"], ", ", ""));
-    if !items(&object["status"]["conditions"]).is_empty() {
+    if !object["status"]["conditions"].items().is_empty() {
         page.line(0, "Status:");
         conditions(&mut page, object);
     }
@@ -130,7 +130,7 @@ pub(super) async fn ip_address(describer: &Describer<'_>, object: &Value) -> Pag
             ("Namespace", "namespace"),
             ("Name", "name"),
         ] {
-            page.field(1, title, text(&parent[field]));
+            page.field(1, title, parent[field].text());
         }
     }
     describer.show_events(&mut page, events);

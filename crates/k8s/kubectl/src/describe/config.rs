@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use proto::base64::decode_padded;
 
 use super::page::Page;
 use super::related::Describer;
 use super::resources::canonical;
 use super::time::date;
-use super::value::{fields, items, show_or, text, texts};
+use super::value::{fields, show_or, texts};
 use crate::client::Failure;
 use crate::quantity::Quantity;
 
@@ -17,8 +17,8 @@ use crate::quantity::Quantity;
 pub(super) fn head(object: &Value) -> Page {
     let metadata = &object["metadata"];
     let mut page = Page::default();
-    page.field(0, "Name", text(&metadata["name"]));
-    page.field(0, "Namespace", text(&metadata["namespace"]));
+    page.field(0, "Name", metadata["name"].text());
+    page.field(0, "Namespace", metadata["namespace"].text());
     page.labels("Labels", &metadata["labels"]);
     page.annotations("Annotations", &metadata["annotations"]);
     page
@@ -28,14 +28,14 @@ pub(super) fn head(object: &Value) -> Page {
 pub(super) fn cluster_head(object: &Value) -> Page {
     let metadata = &object["metadata"];
     let mut page = Page::default();
-    page.field(0, "Name", text(&metadata["name"]));
+    page.field(0, "Name", metadata["name"].text());
     page.labels("Labels", &metadata["labels"]);
     page.annotations("Annotations", &metadata["annotations"]);
     page
 }
 
 fn decoded(value: &Value) -> Vec<u8> {
-    decode_padded(text(value)).unwrap_or_default()
+    decode_padded(value.text()).unwrap_or_default()
 }
 
 pub(super) async fn config_map(describer: &Describer<'_>, map: &Value) -> Page {
@@ -44,7 +44,7 @@ pub(super) async fn config_map(describer: &Describer<'_>, map: &Value) -> Page {
     page.line(0, "\nData\n====");
     for (key, value) in fields(&map["data"]) {
         page.line(0, format!("{key}:\n----"));
-        page.line(0, text(value));
+        page.line(0, value.text());
         page.line(0, "");
     }
     page.line(0, "\nBinaryData\n====");
@@ -59,7 +59,7 @@ pub(super) async fn config_map(describer: &Describer<'_>, map: &Value) -> Page {
 pub(super) fn secret(secret: &Value) -> Page {
     let mut page = head(secret);
     page.line(0, "");
-    page.field(0, "Type", text(&secret["type"]));
+    page.field(0, "Type", secret["type"].text());
     page.line(0, "\nData\n====");
     for (key, value) in fields(&secret["data"]) {
         let bytes = decoded(value);
@@ -76,13 +76,13 @@ pub(super) async fn service_account(describer: &Describer<'_>, account: &Value) 
     const HEADER: &str = "Image pull secrets:";
     let events = describer.events(account).await;
     let mut page = head(account);
-    let secrets = items(&account["imagePullSecrets"]);
+    let secrets = account["imagePullSecrets"].items();
     if secrets.is_empty() {
         page.line(0, format!("{HEADER}\t<none>"));
     }
     for (index, secret) in secrets.iter().enumerate() {
         let header = if index == 0 { HEADER } else { "" };
-        page.line(0, format!("{header}\t{}", text(&secret["name"])));
+        page.line(0, format!("{header}\t{}", secret["name"].text()));
     }
     describer.show_events(&mut page, events);
     page
@@ -92,11 +92,11 @@ pub(super) async fn namespace(
     describer: &Describer<'_>,
     namespace: &Value,
 ) -> Result<Page, Failure> {
-    let name = text(&namespace["metadata"]["name"]);
+    let name = namespace.name();
     let quotas = optional(describer.in_namespace("/api/v1", "resourcequotas", name, "").await)?;
     let ranges = optional(describer.in_namespace("/api/v1", "limitranges", name, "").await)?;
     let mut page = cluster_head(namespace);
-    page.field(0, "Status", text(&namespace["status"]["phase"]));
+    page.field(0, "Status", namespace["status"]["phase"].text());
     conditions(&mut page, namespace);
     if let Some(quotas) = quotas {
         page.line(0, "");
@@ -125,14 +125,14 @@ fn optional(list: Result<Vec<Value>, Failure>) -> Result<Option<Vec<Value>>, Fai
 }
 
 pub(super) fn conditions(page: &mut Page, object: &Value) {
-    let conditions = items(&object["status"]["conditions"]);
+    let conditions = object["status"]["conditions"].items();
     if !conditions.is_empty() {
         page.line(0, "Conditions:");
         page.heads(1, &["Type", "Status", "LastTransitionTime", "Reason", "Message"]);
     }
     for condition in conditions {
         let [kind, status, reason, message] =
-            ["type", "status", "reason", "message"].map(|field| text(&condition[field]));
+            ["type", "status", "reason", "message"].map(|field| condition[field].text());
         let time = date(&condition["lastTransitionTime"]);
         page.line(1, format!("{kind}\t{status}\t{time}\t{reason}\t{message}"));
     }
@@ -143,10 +143,10 @@ fn show_quotas(page: &mut Page, mut quotas: Vec<Value>) {
         page.line(0, "No resource quota.");
         return;
     }
-    quotas.sort_by_key(|quota| text(&quota["metadata"]["name"]).to_string());
+    quotas.sort_by_key(|quota| quota.name().to_string());
     page.line(0, "Resource Quotas");
     for quota in &quotas {
-        page.field(1, "Name", text(&quota["metadata"]["name"]));
+        page.field(1, "Name", quota.name());
         scopes(page, quota, 1, "* ");
         page.line(1, "Resource\tUsed\tHard\n  --------\t---\t---");
         used(page, quota, 1);
@@ -185,7 +185,7 @@ fn scopes(page: &mut Page, quota: &Value, level: usize, bullet: &str) {
 
 fn used(page: &mut Page, quota: &Value, level: usize) {
     for (resource, hard) in fields(&quota["status"]["hard"]) {
-        let of = |amount: &Value| Quantity::parse(text(amount)).unwrap_or_default();
+        let of = |amount: &Value| Quantity::parse(amount.text()).unwrap_or_default();
         let (mut used, hard) = (of(&quota["status"]["used"][resource]), of(hard));
         // Within a namespace's description, usage is not converted to the limit's units.
         if level == 0 {
@@ -197,8 +197,8 @@ fn used(page: &mut Page, quota: &Value, level: usize) {
 
 pub(super) fn quota(quota: &Value) -> Page {
     let mut page = Page::default();
-    page.field(0, "Name", text(&quota["metadata"]["name"]));
-    page.field(0, "Namespace", text(&quota["metadata"]["namespace"]));
+    page.field(0, "Name", quota.name());
+    page.field(0, "Namespace", quota.namespace());
     scopes(&mut page, quota, 0, " * ");
     page.heads(0, &["Resource", "Used", "Hard"]);
     used(&mut page, quota, 0);
@@ -207,8 +207,8 @@ pub(super) fn quota(quota: &Value) -> Page {
 
 pub(super) fn limit_range(range: &Value) -> Page {
     let mut page = Page::default();
-    page.field(0, "Name", text(&range["metadata"]["name"]));
-    page.field(0, "Namespace", text(&range["metadata"]["namespace"]));
+    page.field(0, "Name", range.name());
+    page.field(0, "Namespace", range.namespace());
     range_heads(&mut page, "");
     limits(&mut page, range, "");
     page
@@ -223,7 +223,7 @@ fn range_heads(page: &mut Page, indent: &str) {
 
 fn limits(page: &mut Page, range: &Value, indent: &str) {
     const FIELDS: [&str; 5] = ["min", "max", "defaultRequest", "default", "maxLimitRequestRatio"];
-    for limit in items(&range["spec"]["limits"]) {
+    for limit in range["spec"]["limits"].items() {
         let resources: BTreeSet<&String> =
             FIELDS.iter().flat_map(|field| fields(&limit[field]).map(|(name, _)| name)).collect();
         for resource in resources {

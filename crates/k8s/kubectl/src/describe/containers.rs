@@ -1,12 +1,12 @@
 //! The containers of a pod or template: images, ports, state, probes, environment, mounts.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use golang::quote::quote;
 
 use super::page::Page;
 use super::resources;
 use super::time::date;
-use super::value::{fields, int, items, show, text, texts, truth};
+use super::value::{fields, show, texts, truth};
 
 /// The differences between describing a pod and describing a template.
 pub(super) struct Setting<'a> {
@@ -18,12 +18,12 @@ pub(super) struct Setting<'a> {
 }
 
 pub(super) fn describe(page: &mut Page, title: &str, containers: &Value, setting: &Setting<'_>) {
-    let containers = items(containers);
+    let containers = containers.items();
     let none = if containers.is_empty() { " <none>" } else { "" };
     page.line(0, format!("{}{title}:{none}", setting.space));
     for container in containers {
-        let name = text(&container["name"]);
-        let status = items(setting.statuses).iter().find(|status| status["name"] == name);
+        let name = container["name"].text();
+        let status = setting.statuses.items().iter().find(|status| status["name"] == name);
         let indent = if setting.space.is_empty() { "" } else { " " };
         page.line(1, format!("{indent}{name}:"));
         basics(page, container, status);
@@ -41,7 +41,7 @@ pub(super) fn describe(page: &mut Page, title: &str, containers: &Value, setting
                 state(page, "Last State", &status["lastState"]);
             }
             page.field(2, "Ready", truth(&status["ready"]));
-            page.field(2, "Restart Count", int(&status["restartCount"]));
+            page.field(2, "Restart Count", status["restartCount"].int());
         }
         requirements(page, 2, &container["resources"]);
         for (title, field) in [
@@ -60,16 +60,16 @@ pub(super) fn describe(page: &mut Page, title: &str, containers: &Value, setting
 
 fn basics(page: &mut Page, container: &Value, status: Option<&Value>) {
     if let Some(status) = status {
-        page.field(2, "Container ID", text(&status["containerID"]));
+        page.field(2, "Container ID", status["containerID"].text());
     }
-    page.field(2, "Image", text(&container["image"]));
+    page.field(2, "Image", container["image"].text());
     if let Some(status) = status {
-        page.field(2, "Image ID", text(&status["imageID"]));
+        page.field(2, "Image ID", status["imageID"].text());
     }
     for (title, field) in [("Port", "containerPort"), ("Host Port", "hostPort")] {
-        let ports = items(&container["ports"]).iter().map(|port| {
-            let number = format!("{}/{}", int(&port[field]), text(&port["protocol"]));
-            match text(&port["name"]) {
+        let ports = container["ports"].items().iter().map(|port| {
+            let number = format!("{}/{}", port[field].int(), port["protocol"].text());
+            match port["name"].text() {
                 "" => number,
                 name => format!("{number} ({name})"),
             }
@@ -82,9 +82,9 @@ fn basics(page: &mut Page, container: &Value, status: Option<&Value>) {
     }
     let profile = &container["securityContext"]["seccompProfile"];
     if !profile.is_null() {
-        page.field(2, "SeccompProfile", text(&profile["type"]));
+        page.field(2, "SeccompProfile", profile["type"].text());
         if profile["type"] == "Localhost" {
-            page.field(3, "LocalhostProfile", text(&profile["localhostProfile"]));
+            page.field(3, "LocalhostProfile", profile["localhostProfile"].text());
         }
     }
 }
@@ -96,19 +96,19 @@ fn state(page: &mut Page, title: &str, state: &Value) {
         page.field(3, "Started", date(&running["startedAt"]));
     } else if ended.is_null() || !waiting.is_null() {
         page.field(2, title, "Waiting");
-        if !text(&waiting["reason"]).is_empty() {
-            page.field(3, "Reason", text(&waiting["reason"]));
+        if !waiting["reason"].text().is_empty() {
+            page.field(3, "Reason", waiting["reason"].text());
         }
     } else {
         page.field(2, title, "Terminated");
         for (title, field) in [("Reason", "reason"), ("Message", "message")] {
-            if !text(&ended[field]).is_empty() {
-                page.field(3, title, text(&ended[field]));
+            if !ended[field].text().is_empty() {
+                page.field(3, title, ended[field].text());
             }
         }
-        page.field(3, "Exit Code", int(&ended["exitCode"]));
-        if int(&ended["signal"]) > 0 {
-            page.field(3, "Signal", int(&ended["signal"]));
+        page.field(3, "Exit Code", ended["exitCode"].int());
+        if ended["signal"].int() > 0 {
+            page.field(3, "Signal", ended["signal"].int());
         }
         page.field(3, "Started", date(&ended["startedAt"]));
         page.field(3, "Finished", date(&ended["finishedAt"]));
@@ -128,7 +128,7 @@ pub(super) fn requirements(page: &mut Page, level: usize, requirements: &Value) 
 }
 
 fn probe(probe: &Value) -> String {
-    let number = |field: &str| int(&probe[field]);
+    let number = |field: &str| probe[field].int();
     let numbers = format!(
         "delay={}s timeout={}s period={}s successThreshold={} failureThreshold={}",
         number("initialDelaySeconds"),
@@ -146,10 +146,10 @@ fn probe(probe: &Value) -> String {
         return format!("exec {command} {numbers}");
     }
     if !http.is_null() {
-        let (host, path) = (text(&http["host"]), text(&http["path"]));
+        let (host, path) = (http["host"].text(), http["path"].text());
         let host = if host.contains(':') { format!("[{host}]") } else { host.to_string() };
         let port = show(&http["port"]);
-        let scheme = match text(&http["scheme"]).to_lowercase() {
+        let scheme = match http["scheme"].text().to_lowercase() {
             scheme if scheme.is_empty() => scheme,
             scheme => scheme + ":",
         };
@@ -157,16 +157,16 @@ fn probe(probe: &Value) -> String {
         return format!("http-get {scheme}//{host}:{port}{slash}{path} {numbers}");
     }
     if !tcp.is_null() {
-        return format!("tcp-socket {}:{} {numbers}", text(&tcp["host"]), show(&tcp["port"]));
+        return format!("tcp-socket {}:{} {numbers}", tcp["host"].text(), show(&tcp["port"]));
     }
     if !grpc.is_null() {
-        return format!("grpc <pod>:{} {} {numbers}", int(&grpc["port"]), text(&grpc["service"]));
+        return format!("grpc <pod>:{} {} {numbers}", grpc["port"].int(), grpc["service"].text());
     }
     format!("unknown {numbers}")
 }
 
 fn environment(page: &mut Page, container: &Value, pod: Option<&Value>) {
-    let sources = items(&container["envFrom"]);
+    let sources = container["envFrom"].items();
     if !sources.is_empty() {
         page.line(2, "Environment Variables from:");
     }
@@ -175,19 +175,19 @@ fn environment(page: &mut Page, container: &Value, pod: Option<&Value>) {
             Value::Null => ("Secret", &source["secretRef"]),
             from => ("ConfigMap", from),
         };
-        let prefix = match text(&source["prefix"]) {
+        let prefix = match source["prefix"].text() {
             "" => String::new(),
             prefix => format!(" with prefix '{prefix}'"),
         };
         let optional = from["optional"] == true;
-        page.line(3, format!("{}\t{kind}{prefix}\tOptional: {optional}", text(&from["name"])));
+        page.line(3, format!("{}\t{kind}{prefix}\tOptional: {optional}", from["name"].text()));
     }
-    let variables = items(&container["env"]);
+    let variables = container["env"].items();
     page.line(2, if variables.is_empty() { "Environment:\t<none>" } else { "Environment:" });
     for variable in variables {
-        let (name, from) = (text(&variable["name"]), &variable["valueFrom"]);
+        let (name, from) = (variable["name"].text(), &variable["valueFrom"]);
         if from.is_null() {
-            for (index, line) in text(&variable["value"]).split('\n').enumerate() {
+            for (index, line) in variable["value"].text().split('\n').enumerate() {
                 let name = if index == 0 { format!("{name}:") } else { String::new() };
                 page.line(3, format!("{name}\t{line}"));
             }
@@ -195,18 +195,18 @@ fn environment(page: &mut Page, container: &Value, pod: Option<&Value>) {
         }
         let (field, resource) = (&from["fieldRef"], &from["resourceFieldRef"]);
         if !field.is_null() {
-            let path = text(&field["fieldPath"]);
+            let path = field["fieldPath"].text();
             let value = pod.map(|pod| field_ref_value(pod, path)).unwrap_or_default();
-            page.line(3, format!("{name}:\t{value} ({}:{path})", text(&field["apiVersion"])));
+            page.line(3, format!("{name}:\t{value} ({}:{path})", field["apiVersion"].text()));
         } else if !resource.is_null() {
             let value = resources::of_container(container, resource);
-            page.line(3, format!("{name}:\t{value} ({})", text(&resource["resource"])));
+            page.line(3, format!("{name}:\t{value} ({})", resource["resource"].text()));
         } else {
             let (from, words) = match &from["secretKeyRef"] {
                 Value::Null => (&from["configMapKeyRef"], "of config map"),
                 from => (from, "in secret"),
             };
-            let (key, object) = (text(&from["key"]), text(&from["name"]));
+            let (key, object) = (from["key"].text(), from["name"].text());
             let optional = from["optional"] == true;
             let value =
                 format!("<set to the key '{key}' {words} '{object}'>\tOptional: {optional}");
@@ -220,27 +220,27 @@ fn field_ref_value(pod: &Value, path: &str) -> String {
     let metadata = &pod["metadata"];
     let map = |field: &str| {
         let pairs = fields(&metadata[field]);
-        let lines = pairs.map(|(key, value)| format!("{key}={}", quote(text(value).as_bytes())));
+        let lines = pairs.map(|(key, value)| format!("{key}={}", quote(value.text().as_bytes())));
         lines.collect::<Vec<_>>().join("\n")
     };
     match path {
         "metadata.name" | "metadata.namespace" | "metadata.uid" => {
-            text(&metadata[&path["metadata.".len()..]]).into()
+            metadata[&path["metadata.".len()..]].text().into()
         }
         "metadata.labels" => map("labels"),
         "metadata.annotations" => map("annotations"),
         _ => {
             let one = path.strip_prefix("metadata.").and_then(|path| path.strip_suffix("']"));
             let one = one.and_then(|path| path.split_once("['"));
-            one.map(|(field, key)| text(&metadata[field][key]).to_string()).unwrap_or_default()
+            one.map(|(field, key)| metadata[field][key].text().to_string()).unwrap_or_default()
         }
     }
 }
 
 fn mounts(page: &mut Page, container: &Value) {
     let sorted = |list: &'static str, key: &'static str| {
-        let mut entries: Vec<&Value> = items(&container[list]).iter().collect();
-        entries.sort_by_key(|entry| text(&entry[key]));
+        let mut entries: Vec<&Value> = container[list].items().iter().collect();
+        entries.sort_by_key(|entry| entry[key].text());
         entries
     };
     let mounts = sorted("volumeMounts", "mountPath");
@@ -248,11 +248,11 @@ fn mounts(page: &mut Page, container: &Value) {
     page.line(2, format!("Mounts:{none}"));
     for mount in mounts {
         let access = if mount["readOnly"] == true { "ro" } else { "rw" };
-        let part = match text(&mount["subPath"]) {
+        let part = match mount["subPath"].text() {
             "" => String::new(),
             path => format!(",path={}", quote(path.as_bytes())),
         };
-        let (path, name) = (text(&mount["mountPath"]), text(&mount["name"]));
+        let (path, name) = (mount["mountPath"].text(), mount["name"].text());
         page.line(3, format!("{path} from {name} ({access}{part})"));
     }
     let devices = sorted("volumeDevices", "devicePath");
@@ -260,6 +260,6 @@ fn mounts(page: &mut Page, container: &Value) {
         page.line(2, format!("Devices:{none}"));
     }
     for device in devices {
-        page.line(3, format!("{} from {}", text(&device["devicePath"]), text(&device["name"])));
+        page.line(3, format!("{} from {}", device["devicePath"].text(), device["name"].text()));
     }
 }

@@ -1,11 +1,11 @@
 //! The fallback for kinds without a describer: prints the fields as a tree with readable labels.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
 use super::config::head;
 use super::page::Page;
 use super::related::Describer;
-use super::value::{fields, items, show};
+use super::value::{fields, show};
 
 /// Fields to skip: those already in the header, and `managedFields`.
 const SHOWN: [&str; 5] = [
@@ -38,7 +38,7 @@ fn tree(page: &mut Page, level: usize, object: &Value, path: &str) {
             }
             Value::Array(_) => {
                 page.line(level, format!("{title}:"));
-                for item in items(value) {
+                for item in value.items() {
                     match item {
                         Value::Object(_) => tree(page, level + 1, item, &path),
                         other => page.line(level + 1, show(other)),

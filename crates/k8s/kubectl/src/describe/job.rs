@@ -1,20 +1,20 @@
 //! Jobs and cron jobs.
 
-use apimachinery::Value;
 use apimachinery::age::human;
+use apimachinery::{ResourceExt, Value};
 
 use super::page::Page;
 use super::pod::{controlled_by, template};
 use super::related::Describer;
 use super::time::{date, unix_s};
-use super::value::{int, items, selector, show, show_or, text, truth};
+use super::value::{selector, show, show_or, truth};
 
 pub(super) async fn job(describer: &Describer<'_>, job: &Value) -> Page {
     let events = describer.events(job).await;
     let (metadata, spec, status) = (&job["metadata"], &job["spec"], &job["status"]);
     let mut page = Page::default();
-    page.field(0, "Name", text(&metadata["name"]));
-    page.field(0, "Namespace", text(&metadata["namespace"]));
+    page.field(0, "Name", metadata["name"].text());
+    page.field(0, "Namespace", metadata["namespace"].text());
     page.field(0, "Selector", selector(&spec["selector"]));
     page.labels("Labels", &metadata["labels"]);
     page.annotations("Annotations", &metadata["annotations"]);
@@ -40,7 +40,7 @@ pub(super) async fn job(describer: &Describer<'_>, job: &Value) -> Page {
     }
     deadline(&mut page, spec);
     let [active, succeeded, failed] =
-        ["active", "succeeded", "failed"].map(|field| int(&status[field]));
+        ["active", "succeeded", "failed"].map(|field| status[field].int());
     let ready = match &status["ready"] {
         Value::Null => String::new(),
         ready => format!(" ({} Ready)", show(ready)),
@@ -48,7 +48,7 @@ pub(super) async fn job(describer: &Describer<'_>, job: &Value) -> Page {
     let pods = format!("{active} Active{ready} / {succeeded} Succeeded / {failed} Failed");
     page.field(0, "Pods Statuses", pods);
     if spec["completionMode"] == "Indexed" {
-        page.field(0, "Completed Indexes", some_indexes(text(&status["completedIndexes"])));
+        page.field(0, "Completed Indexes", some_indexes(status["completedIndexes"].text()));
     }
     template(&mut page, &spec["template"]);
     describer.show_events(&mut page, events);
@@ -74,12 +74,12 @@ pub(super) async fn cron_job(describer: &Describer<'_>, cron_job: &Value) -> Pag
     let events = describer.events(cron_job).await;
     let (metadata, spec, status) = (&cron_job["metadata"], &cron_job["spec"], &cron_job["status"]);
     let mut page = Page::default();
-    page.field(0, "Name", text(&metadata["name"]));
-    page.field(0, "Namespace", text(&metadata["namespace"]));
+    page.field(0, "Name", metadata["name"].text());
+    page.field(0, "Namespace", metadata["namespace"].text());
     page.labels("Labels", &metadata["labels"]);
     page.annotations("Annotations", &metadata["annotations"]);
-    page.field(0, "Schedule", text(&spec["schedule"]));
-    page.field(0, "Concurrency Policy", text(&spec["concurrencyPolicy"]));
+    page.field(0, "Schedule", spec["schedule"].text());
+    page.field(0, "Concurrency Policy", spec["concurrencyPolicy"].text());
     let suspended = if spec["suspend"].is_null() { "<unset>" } else { truth(&spec["suspend"]) };
     page.field(0, "Suspend", suspended);
     for (title, field) in [
@@ -104,7 +104,7 @@ pub(super) async fn cron_job(describer: &Describer<'_>, cron_job: &Value) -> Pag
         Value::Null => page.field(0, "Last Schedule Time", "<unset>"),
         time => page.field(0, "Last Schedule Time", date(time)),
     }
-    let jobs: Vec<&str> = items(&status["active"]).iter().map(|job| text(&job["name"])).collect();
+    let jobs: Vec<&str> = status["active"].items().iter().map(|job| job["name"].text()).collect();
     let jobs = if jobs.is_empty() { "<none>".into() } else { jobs.join(", ") };
     page.field(0, "Active Jobs", jobs);
     describer.show_events(&mut page, events);

@@ -20,7 +20,7 @@ mod value;
 mod volumes;
 mod workload;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
 use crate::client::Failure;
 pub(crate) use page::{Page, taint};
@@ -32,9 +32,9 @@ pub(crate) use value::{controller, selector};
 impl Describer<'_> {
     /// Describes an object that has already been fetched.
     pub(crate) async fn describe(&self, object: &Value) -> Result<String, Failure> {
-        let version = value::text(&object["apiVersion"]);
+        let version = object["apiVersion"].text();
         let group = version.split_once('/').map_or("", |(group, _)| group);
-        let page = match (group, value::text(&object["kind"])) {
+        let page = match (group, object["kind"].text()) {
             ("", "Pod") => pod::pod(self, object).await,
             ("", "Secret") => config::secret(object),
             ("", "Service") => network::service(self, object).await,

@@ -1,39 +1,39 @@
 //! Describes services, endpoints, ingresses and ingress classes.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
 use super::config::{cluster_head, head};
 use super::page::Page;
 use super::related::Describer;
-use super::value::{int, items, joined, label_set, show, show_or, text};
+use super::value::{joined, label_set, show, show_or};
 use crate::client::{Failure, escaped};
 
 pub(super) async fn service(describer: &Describer<'_>, service: &Value) -> Page {
     let (metadata, spec) = (&service["metadata"], &service["spec"]);
-    let slices = slices(describer, text(&metadata["namespace"]), text(&metadata["name"]))
+    let slices = slices(describer, metadata["namespace"].text(), metadata["name"].text())
         .await
         .unwrap_or_default();
     let events = describer.events(service).await;
     let mut page = head(service);
     page.field(0, "Selector", label_set(&spec["selector"]));
-    page.field(0, "Type", text(&spec["type"]));
+    page.field(0, "Type", spec["type"].text());
     page.field_if(0, "IP Family Policy", &spec["ipFamilyPolicy"]);
     page.field(0, "IP Families", joined(&spec["ipFamilies"], ",", "<none>"));
-    page.field(0, "IP", text(&spec["clusterIP"]));
+    page.field(0, "IP", spec["clusterIP"].text());
     page.field(0, "IPs", joined(&spec["clusterIPs"], ",", "<none>"));
-    if !items(&spec["externalIPs"]).is_empty() {
+    if !spec["externalIPs"].items().is_empty() {
         page.field(0, "External IPs", joined(&spec["externalIPs"], ",", ""));
     }
     for (title, field) in
         [("Desired LoadBalancer IP", "loadBalancerIP"), ("External Name", "externalName")]
     {
-        if !text(&spec[field]).is_empty() {
-            page.field(0, title, text(&spec[field]));
+        if !spec[field].text().is_empty() {
+            page.field(0, title, spec[field].text());
         }
     }
-    let balancers = items(&service["status"]["loadBalancer"]["ingress"]).iter().map(|balancer| {
-        match (text(&balancer["ip"]), text(&balancer["ipMode"])) {
-            ("", _) => text(&balancer["hostname"]).to_string(),
+    let balancers = service["status"]["loadBalancer"]["ingress"].items().iter().map(|balancer| {
+        match (balancer["ip"].text(), balancer["ipMode"].text()) {
+            ("", _) => balancer["hostname"].text().to_string(),
             (ip, "") => ip.to_string(),
             (ip, mode) => format!("{ip} ({mode})"),
         }
@@ -42,21 +42,21 @@ pub(super) async fn service(describer: &Describer<'_>, service: &Value) -> Page 
     if !balancers.is_empty() {
         page.field(0, "LoadBalancer Ingress", balancers.join(", "));
     }
-    for port in items(&spec["ports"]) {
-        let (name, protocol) = (show_or(&port["name"], "<unset>"), text(&port["protocol"]));
-        page.field(0, "Port", format!("{name}\t{}/{protocol}", int(&port["port"])));
+    for port in spec["ports"].items() {
+        let (name, protocol) = (show_or(&port["name"], "<unset>"), port["protocol"].text());
+        page.field(0, "Port", format!("{name}\t{}/{protocol}", port["port"].int()));
         page.field(0, "TargetPort", format!("{}/{protocol}", show_or(&port["targetPort"], "0")));
         page.field_if(0, "AppProtocol", &port["appProtocol"]);
-        if int(&port["nodePort"]) != 0 {
-            page.field(0, "NodePort", format!("{name}\t{}/{protocol}", int(&port["nodePort"])));
+        if port["nodePort"].int() != 0 {
+            page.field(0, "NodePort", format!("{name}\t{}/{protocol}", port["nodePort"].int()));
         }
-        page.field(0, "Endpoints", endpoints_of(&slices, text(&port["name"])));
+        page.field(0, "Endpoints", endpoints_of(&slices, port["name"].text()));
     }
-    page.field(0, "Session Affinity", text(&spec["sessionAffinity"]));
+    page.field(0, "Session Affinity", spec["sessionAffinity"].text());
     page.field_if(0, "External Traffic Policy", &spec["externalTrafficPolicy"]);
     page.field_if(0, "Internal Traffic Policy", &spec["internalTrafficPolicy"]);
     page.field_if(0, "HealthCheck NodePort", &spec["healthCheckNodePort"]);
-    if !items(&spec["loadBalancerSourceRanges"]).is_empty() {
+    if !spec["loadBalancerSourceRanges"].items().is_empty() {
         let ranges = joined(&spec["loadBalancerSourceRanges"], ",", "");
         page.field(0, "LoadBalancer Source Ranges", ranges);
     }
@@ -84,15 +84,15 @@ fn endpoints_of(slices: &[Value], port: &str) -> String {
     let mut shown: Vec<String> = Vec::new();
     let (mut count, mut is_more) = (0, false);
     for slice in slices {
-        let ports: Vec<Option<String>> = match items(&slice["ports"]) {
+        let ports: Vec<Option<String>> = match slice["ports"].items() {
             [] => vec![None],
             ports => {
-                let named = ports.iter().filter(|one| text(&one["name"]) == port);
+                let named = ports.iter().filter(|one| one["name"].text() == port);
                 named.map(|one| Some(show(&one["port"]))).collect()
             }
         };
         for port in ports {
-            for endpoint in items(&slice["endpoints"]) {
+            for endpoint in slice["endpoints"].items() {
                 // As upstream, check the limit before readiness.
                 is_more |= shown.len() == MOST;
                 if endpoint["conditions"]["ready"] == false {
@@ -102,7 +102,7 @@ fn endpoints_of(slices: &[Value], port: &str) -> String {
                 if is_more {
                     continue;
                 }
-                let address = text(&endpoint["addresses"][0]);
+                let address = endpoint["addresses"][0].text();
                 shown.push(match &port {
                     None => address.to_string(),
                     Some(port) if address.contains(':') => format!("[{address}]:{port}"),
@@ -120,12 +120,12 @@ pub(super) async fn endpoints(describer: &Describer<'_>, endpoints: &Value) -> P
     let events = describer.events(endpoints).await;
     let mut page = head(endpoints);
     page.line(0, "Subsets:");
-    for subset in items(&endpoints["subsets"]) {
+    for subset in endpoints["subsets"].items() {
         for (title, field) in
             [("Addresses", "addresses"), ("NotReadyAddresses", "notReadyAddresses")]
         {
             let addresses: Vec<&str> =
-                items(&subset[field]).iter().map(|address| text(&address["ip"])).collect();
+                subset[field].items().iter().map(|address| address["ip"].text()).collect();
             let none = addresses.is_empty();
             page.field(1, title, if none { "<none>".into() } else { addresses.join(",") });
         }
@@ -137,25 +137,25 @@ pub(super) async fn endpoints(describer: &Describer<'_>, endpoints: &Value) -> P
 }
 
 fn ports(page: &mut Page, level: usize, ports: &Value) {
-    if !items(ports).is_empty() {
+    if !ports.items().is_empty() {
         page.line(level - 1, "Ports:");
         page.heads(level, &["Name", "Port", "Protocol"]);
     }
-    for port in items(ports) {
+    for port in ports.items() {
         let [name, number] = ["name", "port"].map(|field| show_or(&port[field], "<unset>"));
-        page.line(level, format!("{name}\t{number}\t{}", text(&port["protocol"])));
+        page.line(level, format!("{name}\t{number}\t{}", port["protocol"].text()));
     }
 }
 
 pub(super) async fn endpoint_slice(describer: &Describer<'_>, slice: &Value) -> Page {
     let events = describer.events(slice).await;
     let mut page = head(slice);
-    page.field(0, "AddressType", text(&slice["addressType"]));
-    match items(&slice["ports"]) {
+    page.field(0, "AddressType", slice["addressType"].text());
+    match slice["ports"].items() {
         [] => page.line(0, "Ports: <unset>"),
         _ => ports(&mut page, 1, &slice["ports"]),
     }
-    let endpoints = items(&slice["endpoints"]);
+    let endpoints = slice["endpoints"].items();
     page.line(0, if endpoints.is_empty() { "Endpoints: <none>" } else { "Endpoints:" });
     for endpoint in endpoints {
         page.field(1, "- Addresses", joined(&endpoint["addresses"], ", ", "<none>"));
@@ -164,7 +164,7 @@ pub(super) async fn endpoint_slice(describer: &Describer<'_>, slice: &Value) -> 
         page.field(2, "Hostname", show_or(&endpoint["hostname"], "<unset>"));
         let target = &endpoint["targetRef"];
         if !target.is_null() {
-            let target = format!("{}/{}", text(&target["kind"]), text(&target["name"]));
+            let target = format!("{}/{}", target["kind"].text(), target["name"].text());
             page.field(2, "TargetRef", target);
         }
         page.field(2, "NodeName", show_or(&endpoint["nodeName"], "<unset>"));
@@ -177,16 +177,16 @@ pub(super) async fn endpoint_slice(describer: &Describer<'_>, slice: &Value) -> 
 pub(super) async fn ingress(describer: &Describer<'_>, ingress: &Value) -> Page {
     let events = describer.events(ingress).await;
     let (metadata, spec) = (&ingress["metadata"], &ingress["spec"]);
-    let namespace = text(&metadata["namespace"]);
+    let namespace = metadata["namespace"].text();
     let mut page = Page::default();
-    page.field(0, "Name", text(&metadata["name"]));
+    page.field(0, "Name", metadata["name"].text());
     page.labels("Labels", &metadata["labels"]);
     page.field(0, "Namespace", namespace);
-    let balancers = items(&ingress["status"]["loadBalancer"]["ingress"]).iter();
+    let balancers = ingress["status"]["loadBalancer"]["ingress"].items().iter();
     let mut addresses: Vec<&str> =
         balancers
             .map(|one| {
-                if text(&one["ip"]).is_empty() { text(&one["hostname"]) } else { text(&one["ip"]) }
+                if one["ip"].text().is_empty() { one["hostname"].text() } else { one["ip"].text() }
             })
             .filter(|address| !address.is_empty())
             .collect();
@@ -199,12 +199,12 @@ pub(super) async fn ingress(describer: &Describer<'_>, ingress: &Value) -> Page 
         fallback => backend(describer, namespace, fallback).await,
     };
     page.field(0, "Default backend", &fallback);
-    if !items(&spec["tls"]).is_empty() {
+    if !spec["tls"].items().is_empty() {
         page.line(0, "TLS:");
     }
-    for tls in items(&spec["tls"]) {
+    for tls in spec["tls"].items() {
         let hosts = joined(&tls["hosts"], ",", "");
-        match text(&tls["secretName"]) {
+        match tls["secretName"].text() {
             "" => page.line(1, format!("SNI routes {hosts}")),
             secret => page.line(1, format!("{secret} terminates {hosts}")),
         }
@@ -212,15 +212,15 @@ pub(super) async fn ingress(describer: &Describer<'_>, ingress: &Value) -> Page 
     page.line(0, "Rules:");
     page.heads(1, &["Host", "Path", "Backends"]);
     let rules: Vec<&Value> =
-        items(&spec["rules"]).iter().filter(|rule| !rule["http"].is_null()).collect();
+        spec["rules"].items().iter().filter(|rule| !rule["http"].is_null()).collect();
     if rules.is_empty() {
         page.line(1, format!("*\t*\t{fallback}"));
     }
     for rule in rules {
         page.line(1, format!("{}\t", show_or(&rule["host"], "*")));
-        for path in items(&rule["http"]["paths"]) {
+        for path in rule["http"]["paths"].items() {
             let backend = backend(describer, namespace, &path["backend"]).await;
-            page.line(2, format!("\t{} \t{backend}", text(&path["path"])));
+            page.line(2, format!("\t{} \t{backend}", path["path"].text()));
         }
     }
     page.annotations("Annotations", &metadata["annotations"]);
@@ -236,15 +236,15 @@ async fn backend(describer: &Describer<'_>, namespace: &str, backend: &Value) ->
             resource => format!(
                 "APIGroup: {}, Kind: {}, Name: {}",
                 show_or(&resource["apiGroup"], "<none>"),
-                text(&resource["kind"]),
-                text(&resource["name"]),
+                resource["kind"].text(),
+                resource["name"].text(),
             ),
         };
     }
-    let (name, port) = (text(&service["name"]), &service["port"]);
-    let number = int(&port["number"]);
+    let (name, port) = (service["name"].text(), &service["port"]);
+    let number = port["number"].int();
     let shown = match number {
-        0 => format!("{name}:{}", text(&port["name"])),
+        0 => format!("{name}:{}", port["name"].text()),
         number => format!("{name}:{number}"),
     };
     let path = format!("/api/v1/namespaces/{namespace}/services/{name}");
@@ -257,11 +257,11 @@ async fn backend(describer: &Describer<'_>, namespace: &str, backend: &Value) ->
         Err(failure) => return format!("{shown} (<error: {}>)", failure.text()),
     };
     let is_meant = |one: &&Value| match number {
-        0 => !text(&port["name"]).is_empty() && one["name"] == port["name"],
-        number => int(&one["port"]) == number,
+        0 => !port["name"].text().is_empty() && one["name"] == port["name"],
+        number => one["port"].int() == number,
     };
-    let meant = items(&service["spec"]["ports"]).iter().rfind(is_meant);
-    let port = meant.map_or("", |port| text(&port["name"]));
+    let meant = service["spec"]["ports"].items().iter().rfind(is_meant);
+    let port = meant.map_or("", |port| port["name"].text());
     format!("{shown} ({})", endpoints_of(&slices, port))
 }
 
@@ -269,12 +269,12 @@ pub(super) async fn ingress_class(describer: &Describer<'_>, class: &Value) -> P
     let events = describer.events(class).await;
     let (spec, parameters) = (&class["spec"], &class["spec"]["parameters"]);
     let mut page = cluster_head(class);
-    page.field(0, "Controller", text(&spec["controller"]));
+    page.field(0, "Controller", spec["controller"].text());
     if !parameters.is_null() {
         page.line(0, "Parameters:");
         page.field_if(1, "APIGroup", &parameters["apiGroup"]);
-        page.field(1, "Kind", text(&parameters["kind"]));
-        page.field(1, "Name", text(&parameters["name"]));
+        page.field(1, "Kind", parameters["kind"].text());
+        page.field(1, "Name", parameters["name"].text());
     }
     describer.show_events(&mut page, events);
     page

@@ -2,19 +2,19 @@
 //!
 //! Left out: devices (`ResourceSlice`).
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
 use super::page::Page;
 use super::related::Describer;
 use super::resources::{Amounts, add, amounts, canonical, of_pod, percent};
 use super::time::{age, date};
-use super::value::{fields, items, joined, text};
+use super::value::{fields, joined};
 use crate::client::{Failure, escaped};
 use crate::quantity::Quantity;
 
 pub(super) async fn node(describer: &Describer<'_>, node: &Value) -> Result<Page, Failure> {
     let (metadata, spec, status) = (&node["metadata"], &node["spec"], &node["status"]);
-    let name = text(&metadata["name"]);
+    let name = metadata["name"].text();
     let terms = format!("spec.nodeName={name},status.phase!=Failed,status.phase!=Succeeded");
     let pods = describer.list("/api/v1/pods", &format!("fieldSelector={}", escaped(&terms))).await;
     let pods = match pods {
@@ -48,10 +48,10 @@ pub(super) async fn node(describer: &Describer<'_>, node: &Value) -> Result<Page
             page.field(0, "Lease", format!("Failed to get lease: {why}"));
         }
     }
-    conditions(&mut page, items(&status["conditions"]));
+    conditions(&mut page, status["conditions"].items());
     page.line(0, "Addresses:");
-    for address in items(&status["addresses"]) {
-        page.field(1, text(&address["type"]), text(&address["address"]));
+    for address in status["addresses"].items() {
+        page.field(1, address["type"].text(), address["address"].text());
     }
     for (title, field) in [("Capacity", "capacity"), ("Allocatable", "allocatable")] {
         if fields(&status[field]).next().is_some() {
@@ -71,16 +71,16 @@ pub(super) async fn node(describer: &Describer<'_>, node: &Value) -> Result<Page
         ("Container Runtime Version", "containerRuntimeVersion"),
         ("Kubelet Version", "kubeletVersion"),
     ] {
-        page.field(1, title, text(&status["nodeInfo"][field]));
+        page.field(1, title, status["nodeInfo"][field].text());
     }
-    if !text(&spec["podCIDR"]).is_empty() {
-        page.field(0, "PodCIDR", text(&spec["podCIDR"]));
+    if !spec["podCIDR"].text().is_empty() {
+        page.field(0, "PodCIDR", spec["podCIDR"].text());
     }
-    if !items(&spec["podCIDRs"]).is_empty() {
+    if !spec["podCIDRs"].items().is_empty() {
         page.field(0, "PodCIDRs", joined(&spec["podCIDRs"], ",", ""));
     }
-    if !text(&spec["providerID"]).is_empty() {
-        page.field(0, "ProviderID", text(&spec["providerID"]));
+    if !spec["providerID"].text().is_empty() {
+        page.field(0, "ProviderID", spec["providerID"].text());
     }
     match pods {
         Some(pods) => show_pods(&mut page, status, &pods, describer.now_s),
@@ -92,10 +92,10 @@ pub(super) async fn node(describer: &Describer<'_>, node: &Value) -> Result<Page
 
 /// A node's roles, from its labels.
 pub(crate) fn roles(node: &Value) -> Vec<&str> {
-    let labels = fields(&node["metadata"]["labels"]).filter_map(|(key, value)| {
+    let labels = fields(node.labels()).filter_map(|(key, value)| {
         match key.strip_prefix("node-role.kubernetes.io/") {
             Some(role) => Some(role),
-            None => (key == "kubernetes.io/role").then_some(text(value)),
+            None => (key == "kubernetes.io/role").then_some(value.text()),
         }
     });
     let mut roles: Vec<&str> = labels.filter(|role| !role.is_empty()).collect();
@@ -111,7 +111,7 @@ fn show_lease(page: &mut Page, spec: &Value) {
         time => date(time),
     };
     let holder =
-        if spec["holderIdentity"].is_null() { "<unset>" } else { text(&spec["holderIdentity"]) };
+        if spec["holderIdentity"].is_null() { "<unset>" } else { spec["holderIdentity"].text() };
     page.field(1, "HolderIdentity", holder);
     page.field(1, "AcquireTime", time("acquireTime"));
     page.field(1, "RenewTime", time("renewTime"));
@@ -126,7 +126,7 @@ fn conditions(page: &mut Page, conditions: &[Value]) {
     }
     for condition in conditions {
         let [kind, status, reason, message] =
-            ["type", "status", "reason", "message"].map(|field| text(&condition[field]));
+            ["type", "status", "reason", "message"].map(|field| condition[field].text());
         let [beat, change] =
             ["lastHeartbeatTime", "lastTransitionTime"].map(|field| date(&condition[field]));
         page.line(1, format!("{kind} \t{status} \t{beat} \t{change} \t{reason} \t{message}"));
@@ -153,7 +153,7 @@ fn show_pods(page: &mut Page, status: &Value, pods: &[Value], now_s: i64) {
         let cells = ["cpu", "memory"]
             .map(|name| [&request, &limit].map(|amounts| share(amounts, &there, name)).join("\t"));
         let metadata = &pod["metadata"];
-        let (namespace, name) = (text(&metadata["namespace"]), text(&metadata["name"]));
+        let (namespace, name) = (metadata["namespace"].text(), metadata["name"].text());
         let age = age(&metadata["creationTimestamp"], now_s);
         page.line(1, format!("{namespace}\t{name}\t\t{}\t{age}", cells.join("\t")));
         add(&mut requests, &request);

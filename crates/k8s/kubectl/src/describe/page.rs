@@ -3,10 +3,10 @@
 
 use std::fmt::Display;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use golang::tabwriter::Columns;
 
-use super::value::{fields, items, text};
+use super::value::fields;
 
 /// Longer annotation values are printed on separate lines.
 const ANNOTATION_MAX: usize = 140;
@@ -72,13 +72,13 @@ impl Page {
     }
 
     pub(super) fn labels(&mut self, title: &str, labels: &Value) {
-        self.list(title, fields(labels).map(|(key, value)| format!("{key}={}", text(value))));
+        self.list(title, fields(labels).map(|(key, value)| format!("{key}={}", value.text())));
     }
 
     pub(super) fn annotations(&mut self, title: &str, annotations: &Value) {
         let shown = fields(annotations).filter(|(key, _)| *key != LAST_APPLIED);
         let lines = shown.map(|(key, value)| {
-            let value = text(value).strip_suffix('\n').unwrap_or(text(value));
+            let value = value.text().strip_suffix('\n').unwrap_or(value.text());
             if key.len() + value.len() + 2 <= ANNOTATION_MAX && !value.contains('\n') {
                 return format!("{key}: {value}");
             }
@@ -92,14 +92,14 @@ impl Page {
     }
 
     pub(super) fn taints(&mut self, taints: &Value) {
-        let mut taints: Vec<&Value> = items(taints).iter().collect();
-        taints.sort_by_key(|taint| (text(&taint["effect"]), text(&taint["key"])));
+        let mut taints: Vec<&Value> = taints.items().iter().collect();
+        taints.sort_by_key(|taint| (taint["effect"].text(), taint["key"].text()));
         self.list("Taints", taints.into_iter().map(taint));
     }
 
     pub(super) fn tolerations(&mut self, title: &str, tolerations: &Value) {
-        let mut tolerations: Vec<&Value> = items(tolerations).iter().collect();
-        tolerations.sort_by_key(|toleration| text(&toleration["key"]));
+        let mut tolerations: Vec<&Value> = tolerations.items().iter().collect();
+        tolerations.sort_by_key(|toleration| toleration["key"].text());
         self.list(title, tolerations.into_iter().map(toleration));
     }
 
@@ -128,7 +128,7 @@ pub(super) fn cut(text: &str, bytes: usize) -> &str {
 
 /// Formats a taint as `key=value:Effect`. Also used by `kubectl taint`.
 pub(crate) fn taint(taint: &Value) -> String {
-    let [key, value, effect] = ["key", "value", "effect"].map(|field| text(&taint[field]));
+    let [key, value, effect] = ["key", "value", "effect"].map(|field| taint[field].text());
     match (value, effect) {
         ("", "") => key.to_string(),
         (value, "") => format!("{key}={value}:"),
@@ -138,7 +138,7 @@ pub(crate) fn taint(taint: &Value) -> String {
 }
 
 fn toleration(toleration: &Value) -> String {
-    let [key, value, effect] = ["key", "value", "effect"].map(|field| text(&toleration[field]));
+    let [key, value, effect] = ["key", "value", "effect"].map(|field| toleration[field].text());
     let mut line = key.to_string();
     if !value.is_empty() {
         line += &format!("={value}");

@@ -1,12 +1,12 @@
 //! Pods and their templates.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
 use super::containers::{self, Setting, requirements};
 use super::page::Page;
 use super::related::Describer;
 use super::time::{age, date};
-use super::value::{controller, int, items, selector_or_none, show, text};
+use super::value::{controller, selector_or_none, show};
 use super::{resources, volumes};
 
 pub(super) async fn pod(describer: &Describer<'_>, pod: &Value) -> Page {
@@ -14,12 +14,12 @@ pub(super) async fn pod(describer: &Describer<'_>, pod: &Value) -> Page {
     // The kubelet's events about a static pod use its config hash as the UID.
     let uid = match &metadata["annotations"]["kubernetes.io/config.mirror"] {
         Value::String(hash) => hash,
-        _ => text(&metadata["uid"]),
+        _ => metadata["uid"].text(),
     };
     let events = describer.events_about("", metadata, uid).await;
     let mut page = Page::default();
-    page.field(0, "Name", text(&metadata["name"]));
-    page.field(0, "Namespace", text(&metadata["namespace"]));
+    page.field(0, "Name", metadata["name"].text());
+    page.field(0, "Namespace", metadata["namespace"].text());
     page.field_if(0, "Priority", &spec["priority"]);
     for (title, field) in [
         ("Priority Class Name", "priorityClassName"),
@@ -28,23 +28,23 @@ pub(super) async fn pod(describer: &Describer<'_>, pod: &Value) -> Page {
     ] {
         filled(&mut page, title, &spec[field]);
     }
-    match text(&spec["nodeName"]) {
+    match spec["nodeName"].text() {
         "" => page.field(0, "Node", "<none>"),
-        node => page.field(0, "Node", format!("{node}/{}", text(&status["hostIP"]))),
+        node => page.field(0, "Node", format!("{node}/{}", status["hostIP"].text())),
     }
     if !status["startTime"].is_null() {
         page.field(0, "Start Time", date(&status["startTime"]));
     }
     page.labels("Labels", &metadata["labels"]);
     page.annotations("Annotations", &metadata["annotations"]);
-    let phase = text(&status["phase"]);
+    let phase = status["phase"].text();
     let deleted = &metadata["deletionTimestamp"];
     if deleted.is_null() || matches!(phase, "Failed" | "Succeeded") {
         page.field(0, "Status", phase);
     } else {
         let age = age(deleted, describer.now_s);
         page.field(0, "Status", format!("Terminating (lasts {age})"));
-        let grace = int(&metadata["deletionGracePeriodSeconds"]);
+        let grace = metadata["deletionGracePeriodSeconds"].int();
         page.field(0, "Termination Grace Period", format!("{grace}s"));
     }
     filled(&mut page, "Reason", &status["reason"]);
@@ -52,12 +52,12 @@ pub(super) async fn pod(describer: &Describer<'_>, pod: &Value) -> Page {
     let profile = &spec["securityContext"]["seccompProfile"];
     filled(&mut page, "SeccompProfile", &profile["type"]);
     filled(&mut page, "LocalhostProfile", &profile["localhostProfile"]);
-    page.field(0, "IP", text(&status["podIP"]));
-    match items(&status["podIPs"]) {
+    page.field(0, "IP", status["podIP"].text());
+    match status["podIPs"].items() {
         [] => page.field(0, "IPs", "<none>"),
         addresses => {
             page.line(0, "IPs:");
-            addresses.iter().for_each(|address| page.field(1, "IP", text(&address["ip"])));
+            addresses.iter().for_each(|address| page.field(1, "IP", address["ip"].text()));
         }
     }
     controlled_by(&mut page, pod);
@@ -71,7 +71,7 @@ pub(super) async fn pod(describer: &Describer<'_>, pod: &Value) -> Page {
         ("Containers", "containers", "containerStatuses"),
         ("Ephemeral Containers", "ephemeralContainers", "ephemeralContainerStatuses"),
     ] {
-        if field == "containers" || !items(&spec[field]).is_empty() {
+        if field == "containers" || !spec[field].items().is_empty() {
             let setting = Setting { pod: Some(pod), statuses: &status[statuses], space: "" };
             containers::describe(&mut page, title, &spec[field], &setting);
         }
@@ -86,35 +86,35 @@ pub(super) async fn pod(describer: &Describer<'_>, pod: &Value) -> Page {
 
 /// Prints a field only if it is non-empty.
 fn filled(page: &mut Page, title: &str, value: &Value) {
-    if !text(value).is_empty() {
-        page.field(0, title, text(value));
+    if !value.text().is_empty() {
+        page.field(0, title, value.text());
     }
 }
 
 pub(super) fn controlled_by(page: &mut Page, object: &Value) {
     if let Some(owner) = controller(object) {
-        let owner = format!("{}/{}", text(&owner["kind"]), text(&owner["name"]));
+        let owner = format!("{}/{}", owner["kind"].text(), owner["name"].text());
         page.field(0, "Controlled By", owner);
     }
 }
 
 fn conditions(page: &mut Page, pod: &Value) {
-    let conditions = items(&pod["status"]["conditions"]);
-    let gates = items(&pod["spec"]["readinessGates"]);
+    let conditions = pod["status"]["conditions"].items();
+    let gates = pod["spec"]["readinessGates"].items();
     if !gates.is_empty() {
         page.line(0, "Readiness Gates:\n  Type\tStatus");
     }
     for gate in gates {
-        let kind = text(&gate["conditionType"]);
+        let kind = gate["conditionType"].text();
         let status = conditions.iter().find(|condition| condition["type"] == kind);
-        let status = status.map_or("<none>", |condition| text(&condition["status"]));
+        let status = status.map_or("<none>", |condition| condition["status"].text());
         page.line(1, format!("{kind} \t{status} "));
     }
     if !conditions.is_empty() {
         page.line(0, "Conditions:\n  Type\tStatus");
     }
     for condition in conditions {
-        page.line(1, format!("{} \t{} ", text(&condition["type"]), text(&condition["status"])));
+        page.line(1, format!("{} \t{} ", condition["type"].text(), condition["status"].text()));
     }
 }
 
@@ -124,7 +124,7 @@ fn placement(page: &mut Page, spec: &Value, space: &str) {
     // Topology spread constraints come first for a template and last for a pod.
     if is_template {
         spread(page, spec, space);
-        let class = text(&spec["priorityClassName"]);
+        let class = spec["priorityClassName"].text();
         if !class.is_empty() {
             page.field(1, "Priority Class Name", class);
         }
@@ -137,13 +137,13 @@ fn placement(page: &mut Page, spec: &Value, space: &str) {
     let group = &spec["schedulingGroup"];
     if !group.is_null() {
         page.line(0, format!("{space}SchedulingGroup:"));
-        page.field(1, "PodGroupName", text(&group["podGroupName"]));
+        page.field(1, "PodGroupName", group["podGroupName"].text());
     }
 }
 
 fn spread(page: &mut Page, spec: &Value, space: &str) {
-    let mut constraints: Vec<&Value> = items(&spec["topologySpreadConstraints"]).iter().collect();
-    constraints.sort_by_key(|constraint| text(&constraint["topologyKey"]));
+    let mut constraints: Vec<&Value> = spec["topologySpreadConstraints"].items().iter().collect();
+    constraints.sort_by_key(|constraint| constraint["topologyKey"].text());
     if constraints.is_empty() {
         return;
     }
@@ -153,8 +153,8 @@ fn spread(page: &mut Page, spec: &Value, space: &str) {
             page.write(&format!("{space}\t"));
         }
         let [key, action] =
-            ["topologyKey", "whenUnsatisfiable"].map(|field| text(&constraint[field]));
-        let skew = int(&constraint["maxSkew"]);
+            ["topologyKey", "whenUnsatisfiable"].map(|field| constraint[field].text());
+        let skew = constraint["maxSkew"].int();
         page.write(&format!("{key}:{action} when max skew {skew} is exceeded"));
         if !constraint["labelSelector"].is_null() {
             let selector = selector_or_none(&constraint["labelSelector"]);
@@ -172,12 +172,12 @@ pub(crate) fn template(page: &mut Page, template: &Value) {
     if super::value::fields(&metadata["annotations"]).next().is_some() {
         page.annotations("  Annotations", &metadata["annotations"]);
     }
-    let account = text(&spec["serviceAccountName"]);
+    let account = spec["serviceAccountName"].text();
     if !account.is_empty() {
         page.field(1, "Service Account", account);
     }
     for (title, field) in [("Init Containers", "initContainers"), ("Containers", "containers")] {
-        if field == "containers" || !items(&spec[field]).is_empty() {
+        if field == "containers" || !spec[field].items().is_empty() {
             let setting = Setting { pod: None, statuses: &Value::Null, space: "  " };
             containers::describe(page, title, &spec[field], &setting);
         }
@@ -188,14 +188,14 @@ pub(crate) fn template(page: &mut Page, template: &Value) {
 
 /// `Type`, `Status` and `Reason` of a controller's conditions.
 pub(super) fn controller_conditions(page: &mut Page, object: &Value) {
-    let conditions = items(&object["status"]["conditions"]);
+    let conditions = object["status"]["conditions"].items();
     if !conditions.is_empty() {
         page.line(0, "Conditions:");
         page.heads(1, &["Type", "Status", "Reason"]);
     }
     for condition in conditions {
         let [kind, status, reason] =
-            ["type", "status", "reason"].map(|field| text(&condition[field]));
+            ["type", "status", "reason"].map(|field| condition[field].text());
         page.line(1, format!("{kind} \t{status}\t{reason}"));
     }
 }

@@ -1,13 +1,13 @@
 //! Autoscalers, disruption budgets and network policies.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
 use super::config::head;
 use super::page::Page;
 use super::related::Describer;
 use super::resources::canonical;
 use super::time::date;
-use super::value::{int, items, joined, selector_or_none, show, show_or, text};
+use super::value::{joined, selector_or_none, show, show_or};
 
 pub(super) async fn autoscaler(describer: &Describer<'_>, scaler: &Value) -> Page {
     let events = describer.events(scaler).await;
@@ -15,30 +15,30 @@ pub(super) async fn autoscaler(describer: &Describer<'_>, scaler: &Value) -> Pag
     let target = &spec["scaleTargetRef"];
     let mut page = head(scaler);
     page.field(0, "CreationTimestamp", date(&scaler["metadata"]["creationTimestamp"]));
-    page.field(0, "Reference", format!("{}/{}", text(&target["kind"]), text(&target["name"])));
+    page.field(0, "Reference", format!("{}/{}", target["kind"].text(), target["name"].text()));
     page.field(0, "Metrics", "( current / target )");
-    for (index, metric) in items(&spec["metrics"]).iter().enumerate() {
+    for (index, metric) in spec["metrics"].items().iter().enumerate() {
         let line = metric_line(metric, &status["currentMetrics"][index]);
         page.line(1, line);
     }
     page.field(0, "Min replicas", show_or(&spec["minReplicas"], "<unset>"));
-    page.field(0, "Max replicas", int(&spec["maxReplicas"]));
+    page.field(0, "Max replicas", spec["maxReplicas"].int());
     if !spec["behavior"].is_null() {
         page.line(0, "Behavior:");
         behavior(&mut page, "Scale Up", &spec["behavior"]["scaleUp"]);
         behavior(&mut page, "Scale Down", &spec["behavior"]["scaleDown"]);
     }
     let [current, desired] =
-        ["currentReplicas", "desiredReplicas"].map(|field| int(&status[field]));
+        ["currentReplicas", "desiredReplicas"].map(|field| status[field].int());
     let pods = format!("{current} current / {desired} desired");
-    page.field(0, &format!("{} pods", text(&target["kind"])), pods);
-    let conditions = items(&status["conditions"]);
+    page.field(0, &format!("{} pods", target["kind"].text()), pods);
+    let conditions = status["conditions"].items();
     if !conditions.is_empty() {
         page.line(0, "Conditions:");
         page.heads(1, &["Type", "Status", "Reason", "Message"]);
     }
     for condition in conditions {
-        let cells = ["type", "status", "reason", "message"].map(|field| text(&condition[field]));
+        let cells = ["type", "status", "reason", "message"].map(|field| condition[field].text());
         page.line(1, cells.join("\t"));
     }
     describer.show_events(&mut page, events);
@@ -47,7 +47,7 @@ pub(super) async fn autoscaler(describer: &Describer<'_>, scaler: &Value) -> Pag
 
 /// A metric's name with its current and target values.
 fn metric_line(metric: &Value, current: &Value) -> String {
-    let kind = text(&metric["type"]);
+    let kind = metric["type"].text();
     let field = match kind {
         "External" => "external",
         "Pods" => "pods",
@@ -59,7 +59,7 @@ fn metric_line(metric: &Value, current: &Value) -> String {
         }
     };
     let (wanted, now) = (&metric[field], &current[field]["current"]);
-    let (name, target) = (text(&wanted["metric"]["name"]), &wanted["target"]);
+    let (name, target) = (wanted["metric"]["name"].text(), &wanted["target"]);
     let amounts = |field: &str| {
         let now = if now[field].is_null() { "<unknown>".into() } else { canonical(&now[field]) };
         format!("{now} / {}", canonical(&target[field]))
@@ -74,15 +74,15 @@ fn metric_line(metric: &Value, current: &Value) -> String {
         "Pods" => format!("\"{name}\" on pods:\t{}", amounts("averageValue")),
         "Object" => {
             let object = &wanted["describedObject"];
-            format!("\"{name}\" on {}/{} {value}", text(&object["kind"]), text(&object["name"]))
+            format!("\"{name}\" on {}/{} {value}", object["kind"].text(), object["name"].text())
         }
         _ => {
-            let resource = match text(&wanted["container"]) {
-                "" => format!("resource {} on pods", text(&wanted["name"])),
+            let resource = match wanted["container"].text() {
+                "" => format!("resource {} on pods", wanted["name"].text()),
                 container => {
                     format!(
                         "resource {} of container \"{container}\" on pods",
-                        text(&wanted["name"])
+                        wanted["name"].text()
                     )
                 }
             };
@@ -107,14 +107,14 @@ fn behavior(page: &mut Page, title: &str, rules: &Value) {
     if let Some(seconds) = rules["stabilizationWindowSeconds"].as_i64() {
         page.line(2, format!("Stabilization Window: {seconds} seconds"));
     }
-    let policies = items(&rules["policies"]);
+    let policies = rules["policies"].items();
     if !policies.is_empty() {
         page.line(2, format!("Select Policy: {}", show_or(&rules["selectPolicy"], "Max")));
         page.line(2, "Policies:");
     }
     for policy in policies {
-        let (kind, value) = (text(&policy["type"]), int(&policy["value"]));
-        let period = int(&policy["periodSeconds"]);
+        let (kind, value) = (policy["type"].text(), policy["value"].int());
+        let period = policy["periodSeconds"].int();
         page.line(3, format!("- Type: {kind}\tValue: {value}\tPeriod: {period} seconds"));
     }
 }
@@ -123,8 +123,8 @@ pub(super) async fn disruption_budget(describer: &Describer<'_>, budget: &Value)
     let events = describer.events(budget).await;
     let (spec, status) = (&budget["spec"], &budget["status"]);
     let mut page = Page::default();
-    page.field(0, "Name", text(&budget["metadata"]["name"]));
-    page.field(0, "Namespace", text(&budget["metadata"]["namespace"]));
+    page.field(0, "Name", budget.name());
+    page.field(0, "Namespace", budget.namespace());
     match (&spec["minAvailable"], &spec["maxUnavailable"]) {
         (Value::Null, most) => page.field_if(0, "Max unavailable", most),
         (least, _) => page.field(0, "Min available", show(least)),
@@ -140,7 +140,7 @@ pub(super) async fn disruption_budget(describer: &Describer<'_>, budget: &Value)
         ("Desired", "desiredHealthy"),
         ("Total", "expectedPods"),
     ] {
-        page.field(2, title, int(&status[field]));
+        page.field(2, title, status[field].int());
     }
     describer.show_events(&mut page, events);
     page
@@ -149,10 +149,10 @@ pub(super) async fn disruption_budget(describer: &Describer<'_>, budget: &Value)
 pub(super) fn network_policy(policy: &Value) -> Page {
     let (metadata, spec) = (&policy["metadata"], &policy["spec"]);
     let mut page = Page::default();
-    page.field(0, "Name", text(&metadata["name"]));
-    page.field(0, "Namespace", text(&metadata["namespace"]));
+    page.field(0, "Name", metadata["name"].text());
+    page.field(0, "Namespace", metadata["namespace"].text());
     // Go's default time format.
-    let created = text(&metadata["creationTimestamp"]).replace('T', " ").replace('Z', " +0000 UTC");
+    let created = metadata["creationTimestamp"].text().replace('T', " ").replace('Z', " +0000 UTC");
     page.field(0, "Created on", created);
     page.labels("Labels", &metadata["labels"]);
     page.annotations("Annotations", &metadata["annotations"]);
@@ -173,7 +173,7 @@ pub(super) fn network_policy(policy: &Value) -> Page {
             continue;
         }
         page.line(1, format!("Allowing {way} traffic:"));
-        let rules = items(&spec[way]);
+        let rules = spec[way].items();
         if rules.is_empty() {
             page.line(2, format!("<none> (Selected pods are isolated for {way} connectivity)"));
         }
@@ -189,7 +189,7 @@ pub(super) fn network_policy(policy: &Value) -> Page {
 }
 
 fn traffic(page: &mut Page, rule: &Value, from: &str, source: &str) {
-    let ports = items(&rule["ports"]);
+    let ports = rule["ports"].items();
     if ports.is_empty() {
         page.line(2, "To Port: <any> (traffic allowed to all ports)");
     }
@@ -200,7 +200,7 @@ fn traffic(page: &mut Page, rule: &Value, from: &str, source: &str) {
             end => page.line(2, format!("To Port Range: {number}-{}/{protocol}", show(end))),
         }
     }
-    let peers = items(&rule[from.to_lowercase()]);
+    let peers = rule[from.to_lowercase()].items();
     if peers.is_empty() {
         page.line(2, format!("{from}: <any> (traffic not restricted by {source})"));
     }
@@ -216,7 +216,7 @@ fn traffic(page: &mut Page, rule: &Value, from: &str, source: &str) {
         let block = &peer["ipBlock"];
         if !block.is_null() {
             page.line(3, "IPBlock:");
-            page.line(4, format!("CIDR: {}", text(&block["cidr"])));
+            page.line(4, format!("CIDR: {}", block["cidr"].text()));
             page.line(4, format!("Except: {}", joined(&block["except"], ", ", "")));
         }
     }

@@ -1,11 +1,11 @@
 //! Fetches the related objects that a description needs: events, pods, replica sets, endpoint
 //! slices.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
 use super::page::Page;
 use super::time;
-use super::value::{int, selector, text};
+use super::value::selector;
 use crate::client::{Api, Failure, escaped};
 
 /// The API client and options for describing objects.
@@ -56,7 +56,7 @@ impl Describer<'_> {
             if let Some(items) = list["items"].as_array_mut() {
                 all.append(items);
             }
-            token = text(&list["metadata"]["continue"]).to_string();
+            token = list.meta_text("continue").to_string();
             if token.is_empty() {
                 return Ok(all);
             }
@@ -79,13 +79,13 @@ impl Describer<'_> {
             "" => String::new(),
             terms => format!("labelSelector={}", escaped(terms)),
         };
-        let namespace = text(&object["metadata"]["namespace"]);
+        let namespace = object.namespace();
         let mut counts = Counts::default();
         for pod in self.in_namespace("/api/v1", "pods", namespace, &query).await? {
             if !is_controlled_by(&pod, object) {
                 continue;
             }
-            match text(&pod["status"]["phase"]) {
+            match pod["status"]["phase"].text() {
                 "Running" => counts.running += 1,
                 "Pending" => counts.waiting += 1,
                 "Succeeded" => counts.succeeded += 1,
@@ -102,14 +102,14 @@ impl Describer<'_> {
         &self,
         deployment: &Value,
     ) -> Result<(Vec<Value>, Option<Value>), Failure> {
-        let namespace = text(&deployment["metadata"]["namespace"]);
+        let namespace = deployment.namespace();
         let query =
             format!("labelSelector={}", escaped(&selector(&deployment["spec"]["selector"])));
         let mut sets = self.in_namespace("/apis/apps/v1", "replicasets", namespace, &query).await?;
         sets.retain(|set| is_controlled_by(set, deployment));
         sets.sort_by_key(|set| {
             let metadata = &set["metadata"];
-            (time::unix_s(&metadata["creationTimestamp"]), text(&metadata["name"]).to_string())
+            (time::unix_s(&metadata["creationTimestamp"]), metadata["name"].text().to_string())
         });
         let template = bare_template(deployment);
         let new = sets.iter().position(|set| bare_template(set) == template);
@@ -120,7 +120,7 @@ impl Describer<'_> {
     /// The events about an object, or `None` if events are turned off.
     pub(super) async fn events(&self, object: &Value) -> Option<Vec<Value>> {
         let metadata = &object["metadata"];
-        self.events_about(text(&object["kind"]), metadata, text(&metadata["uid"])).await
+        self.events_about(object["kind"].text(), metadata, metadata["uid"].text()).await
     }
 
     pub(super) async fn events_about(
@@ -132,7 +132,7 @@ impl Describer<'_> {
         if !self.shows_events {
             return None;
         }
-        let [name, namespace] = ["name", "namespace"].map(|field| text(&metadata[field]));
+        let [name, namespace] = ["name", "namespace"].map(|field| metadata[field].text());
         let mut terms = Vec::new();
         if !kind.is_empty() {
             terms.push(format!("involvedObject.kind={kind}"));
@@ -168,28 +168,28 @@ impl Describer<'_> {
                 Value::Null => &event["firstTimestamp"],
                 time => time,
             };
-            let (series, count) = (&event["series"], int(&event["count"]));
+            let (series, count) = (&event["series"], event["count"].int());
             let repeated = |last: &Value, count: i64| {
                 let [last, first] = [last, first].map(|time| time::age(time, self.now_s));
                 format!("{last} (x{count} over {first})")
             };
             let age = if !series.is_null() {
-                repeated(&series["lastObservedTime"], int(&series["count"]))
+                repeated(&series["lastObservedTime"], series["count"].int())
             } else if count > 1 {
                 repeated(&event["lastTimestamp"], count)
             } else {
                 time::age(first, self.now_s)
             };
-            let source = match text(&event["source"]["component"]) {
-                "" => text(&event["reportingComponent"]),
+            let source = match event["source"]["component"].text() {
+                "" => event["reportingComponent"].text(),
                 component => component,
             };
-            let message = text(&event["message"]).trim();
-            let message = match text(&event["involvedObject"]["fieldPath"]) {
+            let message = event["message"].text().trim();
+            let message = match event["involvedObject"]["fieldPath"].text() {
                 "" => message.to_string(),
                 path => format!("{path}: {message}"),
             };
-            let [kind, reason] = ["type", "reason"].map(|field| text(&event[field]));
+            let [kind, reason] = ["type", "reason"].map(|field| event[field].text());
             page.line(1, format!("{kind}\t{reason}\t{age}\t{source}\t{message}"));
         }
     }

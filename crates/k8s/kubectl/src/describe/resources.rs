@@ -5,9 +5,9 @@
 
 use std::collections::BTreeMap;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
-use super::value::{fields, items, text};
+use super::value::fields;
 use crate::quantity::Quantity;
 
 pub(super) type Amounts = BTreeMap<String, Quantity>;
@@ -49,11 +49,11 @@ fn raise(most: &mut Amounts, other: &Amounts) {
 pub(super) fn of_pod(pod: &Value, field: &str) -> Amounts {
     let spec = &pod["spec"];
     let mut sum = Amounts::new();
-    for container in items(&spec["containers"]) {
+    for container in spec["containers"].items() {
         add(&mut sum, &amounts(&container["resources"][field]));
     }
     let (mut staying, mut most) = (Amounts::new(), Amounts::new());
-    for container in items(&spec["initContainers"]) {
+    for container in spec["initContainers"].items() {
         let own = amounts(&container["resources"][field]);
         if container["restartPolicy"] == "Always" {
             add(&mut sum, &own);
@@ -113,7 +113,7 @@ fn rounded(part: u128, whole: u128) -> u128 {
 
 /// The value of a `resourceFieldRef`, in units of its divisor, rounded up.
 pub(super) fn of_container(container: &Value, reference: &Value) -> String {
-    let resource = text(&reference["resource"]);
+    let resource = reference["resource"].text();
     let Some((field, name)) = resource.split_once('.') else { return String::new() };
     let is_known =
         ["cpu", "memory", "ephemeral-storage"].contains(&name) || name.starts_with("hugepages-");
@@ -135,12 +135,12 @@ pub(super) fn of_container(container: &Value, reference: &Value) -> String {
 
 /// `qos.GetPodQOS`
 pub(super) fn quality(pod: &Value) -> String {
-    let known = text(&pod["status"]["qosClass"]);
+    let known = pod["status"]["qosClass"].text();
     if !known.is_empty() {
         return known.into();
     }
     let spec = &pod["spec"];
-    let containers = items(&spec["initContainers"]).iter().chain(items(&spec["containers"]));
+    let containers = spec["initContainers"].items().iter().chain(spec["containers"].items());
     let mut classes: Vec<&str> =
         containers.map(|container| qos_class_of(&container["resources"])).collect();
     classes.dedup();

@@ -1,13 +1,13 @@
 //! Persistent volumes, their claims, and storage classes.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
 use super::config::cluster_head;
 use super::page::Page;
 use super::related::Describer;
 use super::resources::canonical;
 use super::time::{age, date};
-use super::value::{items, joined, label_set, show, show_or, text, texts, truth};
+use super::value::{joined, label_set, show, show_or, texts, truth};
 use super::volumes::{access_modes, source};
 use crate::client::Failure;
 
@@ -15,13 +15,13 @@ use crate::client::Failure;
 pub(super) fn storage_class(object: &Value) -> &str {
     match &object["metadata"]["annotations"]["volume.beta.kubernetes.io/storage-class"] {
         Value::String(class) => class,
-        _ => text(&object["spec"]["storageClassName"]),
+        _ => object["spec"]["storageClassName"].text(),
     }
 }
 
 fn status(page: &mut Page, object: &Value, now_s: i64) {
     match &object["metadata"]["deletionTimestamp"] {
-        Value::Null => page.field(0, "Status", text(&object["status"]["phase"])),
+        Value::Null => page.field(0, "Status", object["status"]["phase"].text()),
         time => page.field(0, "Status", format!("Terminating (lasts {})", age(time, now_s))),
     }
 }
@@ -39,15 +39,15 @@ pub(super) async fn volume(describer: &Describer<'_>, volume: &Value) -> Page {
     status(&mut page, volume, describer.now_s);
     let claim = match &spec["claimRef"] {
         Value::Null => String::new(),
-        claim => format!("{}/{}", text(&claim["namespace"]), text(&claim["name"])),
+        claim => format!("{}/{}", claim["namespace"].text(), claim["name"].text()),
     };
     page.field(0, "Claim", claim);
-    page.field(0, "Reclaim Policy", text(&spec["persistentVolumeReclaimPolicy"]));
+    page.field(0, "Reclaim Policy", spec["persistentVolumeReclaimPolicy"].text());
     page.field(0, "Access Modes", access_modes(&spec["accessModes"]));
     page.field_if(0, "VolumeMode", &spec["volumeMode"]);
     page.field(0, "Capacity", amount(&spec["capacity"]["storage"]));
     affinity(&mut page, &spec["nodeAffinity"]["required"]);
-    page.field(0, "Message", text(&volume["status"]["message"]));
+    page.field(0, "Message", volume["status"]["message"].text());
     page.line(0, "Source:");
     source(&mut page, spec);
     describer.show_events(&mut page, events);
@@ -64,16 +64,16 @@ fn affinity(page: &mut Page, required: &Value) {
         return;
     }
     page.field(0, "Node Affinity", "");
-    let terms = items(&required["nodeSelectorTerms"]);
+    let terms = required["nodeSelectorTerms"].items();
     page.field(1, "Required Terms", if terms.is_empty() { "<none>" } else { "" });
     for (index, term) in terms.iter().enumerate() {
-        let requirements = items(&term["matchExpressions"]).iter().map(|requirement| {
-            let operator = text(&requirement["operator"]).to_lowercase();
+        let requirements = term["matchExpressions"].items().iter().map(|requirement| {
+            let operator = requirement["operator"].text().to_lowercase();
             let values = match joined(&requirement["values"], ", ", "") {
                 values if values.is_empty() => values,
                 values => format!(" [{values}]"),
             };
-            format!("{} {operator}{values}", text(&requirement["key"]))
+            format!("{} {operator}{values}", requirement["key"].text())
         });
         page.list(&format!("    Term {index}"), requirements);
     }
@@ -84,27 +84,27 @@ pub(super) async fn persistent_claim(
     object: &Value,
 ) -> Result<Page, Failure> {
     let metadata = &object["metadata"];
-    let pods = describer.in_namespace("/api/v1", "pods", text(&metadata["namespace"]), "").await?;
+    let pods = describer.in_namespace("/api/v1", "pods", metadata["namespace"].text(), "").await?;
     let uses = |pod: &&Value| {
-        let volumes = items(&pod["spec"]["volumes"]).iter();
-        let owners = items(&metadata["ownerReferences"]).iter();
+        let volumes = pod["spec"]["volumes"].items().iter();
+        let owners = metadata["ownerReferences"].items().iter();
         volumes
             .map(|one| &one["persistentVolumeClaim"]["claimName"])
             .any(|name| name == &metadata["name"])
             || owners.filter(|it| it["kind"] == "Pod").any(|it| it["uid"] == pod["metadata"]["uid"])
     };
     let mut users: Vec<String> =
-        pods.iter().filter(uses).map(|pod| text(&pod["metadata"]["name"]).to_string()).collect();
+        pods.iter().filter(uses).map(|pod| pod.name().to_string()).collect();
     users.sort_unstable();
     let events = describer.events(object).await;
     let mut page = Page::default();
-    page.field(0, "Name", text(&metadata["name"]));
-    page.field(0, "Namespace", text(&metadata["namespace"]));
+    page.field(0, "Name", metadata["name"].text());
+    page.field(0, "Namespace", metadata["namespace"].text());
     page.field(0, "StorageClass", storage_class(object));
     status(&mut page, object, describer.now_s);
     claim_body(&mut page, object, 0, true);
     page.list("Used By", users);
-    let conditions = items(&object["status"]["conditions"]);
+    let conditions = object["status"]["conditions"].items();
     if !conditions.is_empty() {
         page.line(0, "Conditions:");
         page.line(1, "Type\tStatus\tLastProbeTime\tLastTransitionTime\tReason\tMessage");
@@ -112,7 +112,7 @@ pub(super) async fn persistent_claim(
     }
     for condition in conditions {
         let [kind, status, reason, message] =
-            ["type", "status", "reason", "message"].map(|field| text(&condition[field]));
+            ["type", "status", "reason", "message"].map(|field| condition[field].text());
         let [probe, change] =
             ["lastProbeTime", "lastTransitionTime"].map(|field| date(&condition[field]));
         page.line(1, format!("{kind} \t{status} \t{probe} \t{change} \t{reason} \t{message}"));
@@ -129,7 +129,7 @@ pub(super) fn claim(page: &mut Page, claim: &Value, level: usize) {
 
 fn claim_body(page: &mut Page, claim: &Value, level: usize, is_whole: bool) {
     let (metadata, spec, status) = (&claim["metadata"], &claim["spec"], &claim["status"]);
-    page.field(level, "Volume", text(&spec["volumeName"]));
+    page.field(level, "Volume", spec["volumeName"].text());
     page.nested = level;
     page.labels("Labels", &metadata["labels"]);
     page.annotations("Annotations", &metadata["annotations"]);
@@ -138,7 +138,7 @@ fn claim_body(page: &mut Page, claim: &Value, level: usize, is_whole: bool) {
         page.field(0, "Finalizers", finalizers(claim));
     }
     // Only a bound claim has a capacity and access modes.
-    let (capacity, modes) = match text(&spec["volumeName"]) {
+    let (capacity, modes) = match spec["volumeName"].text() {
         "" => (String::new(), String::new()),
         _ => (amount(&status["capacity"]["storage"]), access_modes(&status["accessModes"])),
     };
@@ -149,22 +149,22 @@ fn claim_body(page: &mut Page, claim: &Value, level: usize, is_whole: bool) {
     if !source.is_null() {
         page.line(level, "DataSource:");
         page.field_if(level + 1, "APIGroup", &source["apiGroup"]);
-        page.field(level + 1, "Kind", text(&source["kind"]));
-        page.field(level + 1, "Name", text(&source["name"]));
+        page.field(level + 1, "Kind", source["kind"].text());
+        page.field(level + 1, "Name", source["name"].text());
     }
 }
 
 pub(super) async fn class(describer: &Describer<'_>, class: &Value) -> Page {
     let events = describer.events(class).await;
-    let annotations = &class["metadata"]["annotations"];
+    let annotations = class.annotations();
     let is_default = ["storageclass", "storageclass.beta"]
         .iter()
         .any(|name| annotations[format!("{name}.kubernetes.io/is-default-class")] == "true");
     let mut page = Page::default();
-    page.field(0, "Name", text(&class["metadata"]["name"]));
+    page.field(0, "Name", class.name());
     page.field(0, "IsDefaultClass", if is_default { "Yes" } else { "No" });
     page.field(0, "Annotations", label_set(annotations));
-    page.field(0, "Provisioner", text(&class["provisioner"]));
+    page.field(0, "Provisioner", class["provisioner"].text());
     page.field(0, "Parameters", label_set(&class["parameters"]));
     let expands = &class["allowVolumeExpansion"];
     page.field(
@@ -184,9 +184,9 @@ pub(super) async fn class(describer: &Describer<'_>, class: &Value) -> Page {
     if let Some(terms) = class["allowedTopologies"].as_array() {
         page.field(0, "AllowedTopologies", if terms.is_empty() { "<none>" } else { "" });
         for (index, term) in terms.iter().enumerate() {
-            let requirements = items(&term["matchLabelExpressions"]).iter().map(|requirement| {
+            let requirements = term["matchLabelExpressions"].items().iter().map(|requirement| {
                 let values = joined(&requirement["values"], ", ", "");
-                format!("{} in [{values}]", text(&requirement["key"]))
+                format!("{} in [{values}]", requirement["key"].text())
             });
             page.list(&format!("  Term {index}"), requirements);
         }
@@ -198,9 +198,9 @@ pub(super) async fn class(describer: &Describer<'_>, class: &Value) -> Page {
 pub(super) async fn attributes_class(describer: &Describer<'_>, class: &Value) -> Page {
     let events = describer.events(class).await;
     let mut page = Page::default();
-    page.field(0, "Name", text(&class["metadata"]["name"]));
-    page.field(0, "Annotations", label_set(&class["metadata"]["annotations"]));
-    page.field(0, "DriverName", text(&class["driverName"]));
+    page.field(0, "Name", class.name());
+    page.field(0, "Annotations", label_set(class.annotations()));
+    page.field(0, "DriverName", class["driverName"].text());
     page.field(0, "Parameters", label_set(&class["parameters"]));
     describer.show_events(&mut page, events);
     page
@@ -214,9 +214,9 @@ pub(super) async fn csi_node(describer: &Describer<'_>, node: &Value) -> Page {
     if !node["spec"]["drivers"].is_null() {
         page.line(1, "Drivers:");
     }
-    for driver in items(&node["spec"]["drivers"]) {
-        page.line(2, format!("{}:", text(&driver["name"])));
-        page.field(3, "Node ID", text(&driver["nodeID"]));
+    for driver in node["spec"]["drivers"].items() {
+        page.line(2, format!("{}:", driver["name"].text()));
+        page.field(3, "Node ID", driver["nodeID"].text());
         if !driver["allocatable"]["count"].is_null() {
             page.line(3, "Allocatables:");
             page.field(4, "Count", show(&driver["allocatable"]["count"]));
@@ -231,12 +231,12 @@ pub(super) async fn csi_node(describer: &Describer<'_>, node: &Value) -> Page {
 pub(super) async fn priority_class(describer: &Describer<'_>, class: &Value) -> Page {
     let events = describer.events(class).await;
     let mut page = Page::default();
-    page.field(0, "Name", text(&class["metadata"]["name"]));
+    page.field(0, "Name", class.name());
     page.field(0, "Value", show_or(&class["value"], "0"));
     page.field(0, "GlobalDefault", class["globalDefault"] == true);
-    page.field(0, "PreemptionPolicy", text(&class["preemptionPolicy"]));
-    page.field(0, "Description", text(&class["description"]));
-    page.field(0, "Annotations", label_set(&class["metadata"]["annotations"]));
+    page.field(0, "PreemptionPolicy", class["preemptionPolicy"].text());
+    page.field(0, "Description", class["description"].text());
+    page.field(0, "Annotations", label_set(class.annotations()));
     describer.show_events(&mut page, events);
     page
 }

@@ -1,19 +1,7 @@
 //! JSON accessors that behave like Go structs: a missing field has its zero value.
 
-use apimachinery::Value;
 use apimachinery::selector::Selector;
-
-pub(super) fn text(value: &Value) -> &str {
-    value.as_str().unwrap_or_default()
-}
-
-pub(super) fn int(value: &Value) -> i64 {
-    value.as_i64().unwrap_or_default()
-}
-
-pub(super) fn items(value: &Value) -> &[Value] {
-    value.as_array().map_or(&[], Vec::as_slice)
-}
+use apimachinery::{ResourceExt, Value};
 
 /// An object's fields, sorted by name.
 pub(super) fn fields(value: &Value) -> impl Iterator<Item = (&String, &Value)> {
@@ -55,7 +43,7 @@ pub(super) fn truth(value: &Value) -> &'static str {
 }
 
 pub(super) fn texts(value: &Value) -> Vec<&str> {
-    items(value).iter().map(text).collect()
+    value.items().iter().map(Value::text).collect()
 }
 
 /// Joins an array of strings, or returns `none` if it is empty.
@@ -68,13 +56,13 @@ pub(super) fn joined(value: &Value, between: &str, none: &str) -> String {
 
 /// The owner reference of an object's controller.
 pub(crate) fn controller(object: &Value) -> Option<&Value> {
-    items(&object["metadata"]["ownerReferences"]).iter().find(|owner| owner["controller"] == true)
+    object["metadata"]["ownerReferences"].items().iter().find(|owner| owner["controller"] == true)
 }
 
 /// `labels.FormatLabels`: `a=b,c=d`, or `<none>`.
 pub(super) fn label_set(labels: &Value) -> String {
     let pairs: Vec<String> =
-        fields(labels).map(|(key, value)| format!("{key}={}", text(value))).collect();
+        fields(labels).map(|(key, value)| format!("{key}={}", value.text())).collect();
     if pairs.is_empty() { "<none>".into() } else { pairs.join(",") }
 }
 

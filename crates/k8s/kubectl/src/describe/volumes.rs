@@ -3,12 +3,12 @@
 //! Left out: cloud and storage-system sources whose descriptions contain nested objects (shown as
 //! `<not in this lab>`).
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
 use super::page::{Page, cut};
 use super::resources::canonical;
 use super::storage;
-use super::value::{fields, items, show_or, text, texts};
+use super::value::{fields, show_or, texts};
 
 /// A volume source with scalar fields: its name in the spec, its type description, and its (title,
 /// field) pairs. `field|text` gives the text to show if the field is missing.
@@ -114,7 +114,7 @@ const ABSENT: [&str; 10] = [
 ];
 
 pub(super) fn describe(page: &mut Page, volumes: &Value, space: &str) {
-    let volumes = items(volumes);
+    let volumes = volumes.items();
     if volumes.is_empty() {
         page.line(0, format!("{space}Volumes:\t<none>"));
         return;
@@ -122,7 +122,7 @@ pub(super) fn describe(page: &mut Page, volumes: &Value, space: &str) {
     page.line(0, format!("{space}Volumes:"));
     let indent = if space.is_empty() { "" } else { " " };
     for volume in volumes {
-        page.line(1, format!("{indent}{}:", text(&volume["name"])));
+        page.line(1, format!("{indent}{}:", volume["name"].text()));
         source(page, volume);
     }
 }
@@ -142,7 +142,7 @@ pub(super) fn source(page: &mut Page, volume: &Value) {
     let (downward, csi) = (&volume["downwardAPI"], &volume["csi"]);
     if !empty.is_null() {
         page.field(2, "Type", "EmptyDir (a temporary directory that shares a pod's lifetime)");
-        page.field(2, "Medium", text(&empty["medium"]));
+        page.field(2, "Medium", empty["medium"].text());
         let limit = match canonical(&empty["sizeLimit"]) {
             limit if empty["sizeLimit"].is_null() || limit == "0" => "<unset>".into(),
             limit => limit,
@@ -153,17 +153,17 @@ pub(super) fn source(page: &mut Page, volume: &Value) {
     } else if !downward.is_null() {
         page.field(2, "Type", "DownwardAPI (a volume populated by information about the pod)");
         page.line(2, "Items:");
-        for item in items(&downward["items"]) {
+        for item in downward["items"].items() {
             for from in [&item["fieldRef"]["fieldPath"], &item["resourceFieldRef"]["resource"]] {
                 if !from.is_null() {
-                    page.line(3, format!("{} -> {}", text(from), text(&item["path"])));
+                    page.line(3, format!("{} -> {}", from.text(), item["path"].text()));
                 }
             }
         }
     } else if !csi.is_null() {
         page.field(2, "Type", "CSI (a Container Storage Interface (CSI) volume source)");
-        page.field(2, "Driver", text(&csi["driver"]));
-        page.field(2, "FSType", text(&csi["fsType"]));
+        page.field(2, "Driver", csi["driver"].text());
+        page.field(2, "FSType", csi["fsType"].text());
         page.field_if(2, "VolumeHandle", &csi["volumeHandle"]);
         page.field(2, "ReadOnly", csi["readOnly"] == true);
         attributes(page, &csi["volumeAttributes"]);
@@ -185,10 +185,10 @@ pub(super) fn source(page: &mut Page, volume: &Value) {
 fn projected(page: &mut Page, projected: &Value) {
     let kind = "Projected (a volume that contains injected data from multiple sources)";
     page.field(2, "Type", kind);
-    for source in items(&projected["sources"]) {
+    for source in projected["sources"].items() {
         let [secret, map] = ["secret", "configMap"].map(|field| &source[field]);
         let mut named = |title: &str, from: &Value| {
-            page.field(2, title, text(&from["name"]));
+            page.field(2, title, from["name"].text());
             page.field(2, "Optional", from["optional"] == true);
         };
         if !secret.is_null() {
@@ -206,7 +206,7 @@ fn projected(page: &mut Page, projected: &Value) {
 
 fn attributes(page: &mut Page, attributes: &Value) {
     let lines: Vec<String> = fields(attributes)
-        .map(|(key, value)| format!("{key}={}", text(value)))
+        .map(|(key, value)| format!("{key}={}", value.text()))
         .map(|line| if line.len() > 140 { format!("{}...", cut(&line, 140)) } else { line })
         .collect();
     match &lines[..] {

@@ -1,6 +1,6 @@
 //! Deployments, replica sets, replication controllers, daemon sets and stateful sets.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
 use super::page::Page;
 use super::pod::{controlled_by, controller_conditions, number, template};
@@ -8,9 +8,7 @@ use super::related::Describer;
 use super::resources::canonical;
 use super::storage::storage_class;
 use super::time::date;
-use super::value::{
-    int, items, joined, label_set, selector, selector_or_none, show, show_or, text,
-};
+use super::value::{joined, label_set, selector, selector_or_none, show, show_or};
 use crate::client::Failure;
 
 pub(super) async fn deployment(describer: &Describer<'_>, deployment: &Value) -> Page {
@@ -19,23 +17,23 @@ pub(super) async fn deployment(describer: &Describer<'_>, deployment: &Value) ->
     let (metadata, spec, status) =
         (&deployment["metadata"], &deployment["spec"], &deployment["status"]);
     let mut page = Page::default();
-    page.field(0, "Name", text(&metadata["name"]));
-    page.field(0, "Namespace", text(&metadata["namespace"]));
+    page.field(0, "Name", metadata["name"].text());
+    page.field(0, "Namespace", metadata["namespace"].text());
     page.field(0, "CreationTimestamp", date(&metadata["creationTimestamp"]));
     page.labels("Labels", &metadata["labels"]);
     page.annotations("Annotations", &metadata["annotations"]);
     page.field(0, "Selector", selector(&spec["selector"]));
     let replicas = format!(
         "{} desired | {} updated | {} total | {} available | {} unavailable",
-        int(&spec["replicas"]),
-        int(&status["updatedReplicas"]),
-        int(&status["replicas"]),
-        int(&status["availableReplicas"]),
-        int(&status["unavailableReplicas"]),
+        spec["replicas"].int(),
+        status["updatedReplicas"].int(),
+        status["replicas"].int(),
+        status["availableReplicas"].int(),
+        status["unavailableReplicas"].int(),
     );
     page.field(0, "Replicas", replicas);
-    page.field(0, "StrategyType", text(&spec["strategy"]["type"]));
-    page.field(0, "MinReadySeconds", int(&spec["minReadySeconds"]));
+    page.field(0, "StrategyType", spec["strategy"]["type"].text());
+    page.field(0, "MinReadySeconds", spec["minReadySeconds"].int());
     let rolling = &spec["strategy"]["rollingUpdate"];
     if !rolling.is_null() {
         let [unavailable, surge] =
@@ -57,8 +55,8 @@ pub(super) async fn deployment(describer: &Describer<'_>, deployment: &Value) ->
 
 fn set_names(sets: &[Value]) -> String {
     let names = sets.iter().map(|set| {
-        let (there, wanted) = (int(&set["status"]["replicas"]), int(&set["spec"]["replicas"]));
-        format!("{} ({there}/{wanted} replicas created)", text(&set["metadata"]["name"]))
+        let (there, wanted) = (set["status"]["replicas"].int(), set["spec"]["replicas"].int());
+        format!("{} ({there}/{wanted} replicas created)", set.name())
     });
     match names.collect::<Vec<_>>() {
         names if names.is_empty() => "<none>".into(),
@@ -71,8 +69,8 @@ pub(super) async fn replica_set(describer: &Describer<'_>, set: &Value) -> Page 
     let pods = describer.pods(set, &selector(&spec["selector"])).await;
     let events = describer.events(set).await;
     let mut page = Page::default();
-    page.field(0, "Name", text(&metadata["name"]));
-    page.field(0, "Namespace", text(&metadata["namespace"]));
+    page.field(0, "Name", metadata["name"].text());
+    page.field(0, "Namespace", metadata["namespace"].text());
     page.field(0, "Selector", selector_or_none(&spec["selector"]));
     page.labels("Labels", &metadata["labels"]);
     page.annotations("Annotations", &metadata["annotations"]);
@@ -92,7 +90,7 @@ pub(super) async fn replica_set(describer: &Describer<'_>, set: &Value) -> Page 
 }
 
 fn replicas(page: &mut Page, set: &Value) {
-    let (there, wanted) = (int(&set["status"]["replicas"]), int(&set["spec"]["replicas"]));
+    let (there, wanted) = (set["status"]["replicas"].int(), set["spec"]["replicas"].int());
     page.field(0, "Replicas", format!("{there} current / {wanted} desired"));
 }
 
@@ -106,8 +104,8 @@ pub(super) async fn replication_controller(
     let pods = describer.pods(controller, terms).await?;
     let events = describer.events(controller).await;
     let mut page = Page::default();
-    page.field(0, "Name", text(&metadata["name"]));
-    page.field(0, "Namespace", text(&metadata["namespace"]));
+    page.field(0, "Name", metadata["name"].text());
+    page.field(0, "Namespace", metadata["namespace"].text());
     page.field(0, "Selector", &labels);
     page.labels("Labels", &metadata["labels"]);
     page.annotations("Annotations", &metadata["annotations"]);
@@ -125,8 +123,8 @@ pub(super) async fn daemon_set(describer: &Describer<'_>, set: &Value) -> Result
     let pods = describer.pods(set, &terms).await?;
     let events = describer.events(set).await;
     let mut page = Page::default();
-    page.field(0, "Name", text(&metadata["name"]));
-    page.field(0, "Namespace", text(&metadata["namespace"]));
+    page.field(0, "Name", metadata["name"].text());
+    page.field(0, "Namespace", metadata["namespace"].text());
     page.field(0, "Selector", terms);
     page.field(0, "Node-Selector", label_set(&spec["template"]["spec"]["nodeSelector"]));
     page.labels("Labels", &metadata["labels"]);
@@ -138,7 +136,7 @@ pub(super) async fn daemon_set(describer: &Describer<'_>, set: &Value) -> Result
         ("Number of Nodes Scheduled with Available Pods", "numberAvailable"),
         ("Number of Nodes Misscheduled", "numberMisscheduled"),
     ] {
-        page.line(0, format!("{title}: {}", int(&status[field])));
+        page.line(0, format!("{title}: {}", status[field].int()));
     }
     page.field(0, "Pods Status", pods);
     template(&mut page, &spec["template"]);
@@ -152,8 +150,8 @@ pub(super) async fn stateful_set(describer: &Describer<'_>, set: &Value) -> Resu
     let pods = describer.pods(set, &terms).await?;
     let events = describer.events(set).await;
     let mut page = Page::default();
-    page.field(0, "Name", text(&metadata["name"]));
-    page.field(0, "Namespace", text(&metadata["namespace"]));
+    page.field(0, "Name", metadata["name"].text());
+    page.field(0, "Namespace", metadata["namespace"].text());
     page.field(0, "CreationTimestamp", date(&metadata["creationTimestamp"]));
     page.field(0, "Selector", terms);
     page.labels("Labels", &metadata["labels"]);
@@ -161,13 +159,13 @@ pub(super) async fn stateful_set(describer: &Describer<'_>, set: &Value) -> Resu
     for (title, field) in
         [("Service Name", "serviceName"), ("Pod Management Policy", "podManagementPolicy")]
     {
-        if !text(&spec[field]).is_empty() {
-            page.field(0, title, text(&spec[field]));
+        if !spec[field].text().is_empty() {
+            page.field(0, title, spec[field].text());
         }
     }
-    let (wanted, there) = (number(&spec["replicas"]), int(&status["replicas"]));
+    let (wanted, there) = (number(&spec["replicas"]), status["replicas"].int());
     page.field(0, "Replicas", format!("{wanted} desired | {there} total"));
-    page.field(0, "Update Strategy", text(&spec["updateStrategy"]["type"]));
+    page.field(0, "Update Strategy", spec["updateStrategy"]["type"].text());
     let rolling = &spec["updateStrategy"]["rollingUpdate"];
     if !rolling["partition"].is_null() {
         page.field(1, "Partition", show(&rolling["partition"]));
@@ -176,12 +174,12 @@ pub(super) async fn stateful_set(describer: &Describer<'_>, set: &Value) -> Resu
     let retention = &spec["persistentVolumeClaimRetentionPolicy"];
     if !retention.is_null() {
         page.line(0, "Persistent Volume Claim Retention Policy:");
-        page.field(1, "WhenDeleted", text(&retention["whenDeleted"]));
-        page.field(1, "WhenScaled", text(&retention["whenScaled"]));
+        page.field(1, "WhenDeleted", retention["whenDeleted"].text());
+        page.field(1, "WhenScaled", retention["whenScaled"].text());
     }
     page.field(0, "Pods Status", pods);
     template(&mut page, &spec["template"]);
-    match items(&spec["volumeClaimTemplates"]) {
+    match spec["volumeClaimTemplates"].items() {
         [] => page.field(0, "Volume Claims", "<none>"),
         claims => {
             page.line(0, "Volume Claims:");
@@ -194,7 +192,7 @@ pub(super) async fn stateful_set(describer: &Describer<'_>, set: &Value) -> Resu
 
 fn claim_template(page: &mut Page, claim: &Value) {
     let (metadata, spec) = (&claim["metadata"], &claim["spec"]);
-    page.field(1, "Name", text(&metadata["name"]));
+    page.field(1, "Name", metadata["name"].text());
     page.field(1, "StorageClass", storage_class(claim));
     page.labels("  Labels", &metadata["labels"]);
     page.labels("  Annotations", &metadata["annotations"]);

@@ -1,7 +1,7 @@
 //! `kubectl autoscale`: generates a HorizontalPodAutoscaler (`autoscaling/v2`) for an existing
 //! object.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use golang::pflag::{Kind, Spec};
 use serde_json::json;
 
@@ -44,8 +44,7 @@ pub(crate) fn autoscaler(
 ) -> Result<Value, String> {
     const SCALABLE: [&str; 4] =
         ["Deployment", "ReplicaSet", "ReplicationController", "StatefulSet"];
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_string();
-    let (version, kind) = (text(&target["apiVersion"]), text(&target["kind"]));
+    let (version, kind) = (target["apiVersion"].string(), target["kind"].string());
     if !SCALABLE.contains(&&kind[..]) {
         // In this message a core group version has a leading slash.
         let version = if version.contains('/') { version } else { format!("/{version}") };
@@ -54,7 +53,7 @@ pub(crate) fn autoscaler(
              Resource={resource} in discovery information"
         ));
     }
-    let target_name = text(&target["metadata"]["name"]);
+    let target_name = target.name().to_string();
     let name = match asked.flags.text("name") {
         "" => &target_name,
         name => name,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use golang::pflag::{Kind, Spec};
 use golang::quote::quote;
 use serde_json::json;
@@ -51,10 +51,10 @@ pub(crate) fn service(target: &Value, asked: &GeneratorArgs<'_>) -> Result<Value
         return Err("selector must be specified".into());
     }
     let labels = match flags.text("labels") {
-        "" => texts(&target.object["metadata"]["labels"]),
+        "" => texts(target.object.labels()),
         spec => parse_labels(spec)?,
     };
-    let own_name = target.object["metadata"]["name"].as_str().unwrap_or_default();
+    let own_name = target.object.name();
     let name = match flags.text("name") {
         "" => own_name.get(..63).unwrap_or(own_name),
         name => name,
@@ -139,7 +139,7 @@ struct Target<'a> {
 
 impl<'a> Target<'a> {
     fn new(object: &'a Value) -> Result<Target<'a>, String> {
-        let kind = object["kind"].as_str().unwrap_or_default();
+        let kind = object["kind"].text();
         let group = match object["apiVersion"].as_str().and_then(|version| version.split_once('/'))
         {
             Some((group, _)) => group,
@@ -156,10 +156,9 @@ impl<'a> Target<'a> {
     /// The selector for its pods.
     fn selector(&self) -> Result<BTreeMap<String, String>, String> {
         let (labels, fault) = match self.kind {
-            "Pod" => (
-                &self.object["metadata"]["labels"],
-                "the pod has no labels and cannot be exposed".to_string(),
-            ),
+            "Pod" => {
+                (self.object.labels(), "the pod has no labels and cannot be exposed".to_string())
+            }
             "Service" => (
                 &self.object["spec"]["selector"],
                 "the service has no pod selector set".to_string(),
@@ -185,11 +184,11 @@ impl<'a> Target<'a> {
     fn ports(&self) -> Vec<Offered> {
         let spec = &self.object["spec"];
         let (entries, field): (Vec<&Value>, _) = match self.kind {
-            "Service" => (items(&spec["ports"]).iter().collect(), "port"),
+            "Service" => (spec["ports"].items().iter().collect(), "port"),
             kind => {
                 let pod = if kind == "Pod" { spec } else { &spec["template"]["spec"] };
-                let containers = items(&pod["containers"]).iter();
-                (containers.flat_map(|one| items(&one["ports"])).collect(), "containerPort")
+                let containers = pod["containers"].items().iter();
+                (containers.flat_map(|one| one["ports"].items()).collect(), "containerPort")
             }
         };
         let mut ports: Vec<Offered> = Vec::new();
@@ -205,11 +204,7 @@ impl<'a> Target<'a> {
     }
 }
 
-fn items(value: &Value) -> &[Value] {
-    value.as_array().map_or(&[], Vec::as_slice)
-}
-
 fn texts(value: &Value) -> BTreeMap<String, String> {
     let fields = value.as_object().into_iter().flatten();
-    fields.map(|(key, value)| (key.clone(), value.as_str().unwrap_or_default().into())).collect()
+    fields.map(|(key, value)| (key.clone(), value.text().into())).collect()
 }

@@ -11,7 +11,7 @@ pub(crate) mod server;
 
 use std::collections::BTreeMap;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use serde_json::{Map, json};
 
 pub(crate) use fields::{AUTH, CLUSTER, CONTEXT, Field, Shape};
@@ -113,7 +113,7 @@ impl Config {
                 }
             };
             for mut entry in entries {
-                let name = entry["name"].as_str().unwrap_or_default().to_string();
+                let name = entry["name"].string();
                 let Value::Object(given) = entry[item].take() else { continue };
                 let fields = fields::checked(given, known, list, item)?;
                 let stanza = Stanza { fields, origin: origin.into() };
@@ -125,7 +125,7 @@ impl Config {
                 }
             }
         }
-        config.current = fields["current-context"].as_str().unwrap_or_default().to_string();
+        config.current = fields["current-context"].string();
         for name in ["extensions", "preferences"] {
             let value = fields.remove(name).filter(|value| !value.is_null() && *value != json!({}));
             config.others.extend(value.map(|value| (name.to_string(), value)));

@@ -3,7 +3,7 @@
 
 use apimachinery::selector::Selector;
 use apimachinery::yaml::Documents;
-use apimachinery::{Value, kinds, patch, strategic};
+use apimachinery::{ResourceExt, Value, kinds, patch, strategic};
 
 use super::{Kustomization, Resource, objects, texts};
 use crate::client::Resource as Kind;
@@ -14,12 +14,12 @@ const WORKLOADS: [&str; 5] = ["Deployment", "ReplicaSet", "DaemonSet", "Stateful
 impl Kustomization<'_> {
     pub(super) fn change(&self, resources: &mut [Resource]) -> Result<(), String> {
         let wanted = &self.wanted;
-        let text = |name: &str| wanted[name].as_str().unwrap_or_default();
+        let text = |name: &str| wanted[name].text();
         for file in texts(&wanted["patchesStrategicMerge"]) {
             let bytes = if file.contains('\n') { file.into() } else { self.read(file)? };
             merge(resources, &bytes)?;
         }
-        for change in wanted["patches"].as_array().into_iter().flatten() {
+        for change in wanted["patches"].items() {
             self.patch(resources, change)?;
         }
         if !text("namespace").is_empty() {
@@ -33,7 +33,7 @@ impl Kustomization<'_> {
             }
         }
         for one in resources.iter_mut() {
-            for labels in wanted["labels"].as_array().into_iter().flatten() {
+            for labels in wanted["labels"].items() {
                 let selects = labels["includeSelectors"] == true;
                 let in_templates = selects || labels["includeTemplates"] == true;
                 label(one, &labels["pairs"], in_templates, selects);
@@ -48,13 +48,13 @@ impl Kustomization<'_> {
                 );
             }
         }
-        for change in wanted["patchesJson6902"].as_array().into_iter().flatten() {
+        for change in wanted["patchesJson6902"].items() {
             self.patch(resources, change)?;
         }
-        for wanted in wanted["replicas"].as_array().into_iter().flatten() {
+        for wanted in wanted["replicas"].items() {
             replicas(resources, wanted)?;
         }
-        for wanted in wanted["images"].as_array().into_iter().flatten() {
+        for wanted in wanted["images"].items() {
             resources.iter_mut().for_each(|one| images(&mut one.object, wanted));
         }
         Ok(())
@@ -125,7 +125,7 @@ fn merge(resources: &mut [Resource], bytes: &[u8]) -> Result<(), String> {
 }
 
 fn apply(one: &mut Resource, change: &Value) -> Result<(), String> {
-    let known = kinds::kind(one.object["apiVersion"].as_str().unwrap_or_default(), one.kind());
+    let known = kinds::kind(one.object["apiVersion"].text(), one.kind());
     match known {
         Some(kind) => one.object = strategic::apply(kind, &one.object, change)?,
         None => patch::merge(&mut one.object, change),
@@ -150,7 +150,7 @@ fn is_target(one: &Resource, target: &Value) -> bool {
             .any(|value| posix::regex::finds(&format!("^({wanted})$"), value).unwrap_or_default()),
     };
     let selects = |field: &str, of: &Value| {
-        let selector = Selector::parse(target[field].as_str().unwrap_or_default());
+        let selector = Selector::parse(target[field].text());
         selector.is_ok_and(|selector| selector.matches(of))
     };
     let names: Vec<&str> = one.names.iter().map(String::as_str).collect();
@@ -160,8 +160,8 @@ fn is_target(one: &Resource, target: &Value) -> bool {
         && fits("version", &[&kind.version])
         && fits("name", &names)
         && fits("namespace", &[namespace])
-        && selects("labelSelector", &one.object["metadata"]["labels"])
-        && selects("annotationSelector", &one.object["metadata"]["annotations"])
+        && selects("labelSelector", one.object.labels())
+        && selects("annotationSelector", one.object.annotations())
 }
 
 fn namespace(one: &mut Resource, namespace: &str) {
@@ -234,7 +234,7 @@ fn set(object: &mut Value, path: &[&str], pairs: &Value) {
 }
 
 fn replicas(resources: &mut [Resource], wanted: &Value) -> Result<(), String> {
-    let name = wanted["name"].as_str().unwrap_or_default();
+    let name = wanted["name"].text();
     let kinds = ["Deployment", "ReplicationController", "ReplicaSet", "StatefulSet"];
     let mut is_found = false;
     for one in resources.iter_mut().filter(|one| kinds.contains(&one.kind())) {

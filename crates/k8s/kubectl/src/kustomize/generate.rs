@@ -1,6 +1,6 @@
 //! `configMapGenerator` and `secretGenerator`.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use serde_json::{Map, json};
 
 use super::{Kustomization, Resource, append, texts};
@@ -8,7 +8,7 @@ use super::{Kustomization, Resource, append, texts};
 impl Kustomization<'_> {
     pub(super) fn generate(&self, resources: &mut Vec<Resource>) -> Result<(), String> {
         for (field, kind) in [("configMapGenerator", "ConfigMap"), ("secretGenerator", "Secret")] {
-            for wanted in self.wanted[field].as_array().into_iter().flatten() {
+            for wanted in self.wanted[field].items() {
                 let made = self.make(kind, wanted)?;
                 let behavior = wanted["behavior"].as_str().unwrap_or("create");
                 if ["", "create", "unspecified"].contains(&behavior) {
@@ -51,7 +51,7 @@ impl Kustomization<'_> {
                 }
             };
         }
-        let name = wanted["name"].as_str().unwrap_or_default();
+        let name = wanted["name"].text();
         let mut object = json!({"apiVersion": "v1", "kind": kind, "metadata": {"name": name}});
         if let Some(namespace) = wanted["namespace"].as_str() {
             object["metadata"]["namespace"] = namespace.into();

@@ -8,8 +8,8 @@ mod change;
 mod generate;
 mod names;
 
-use apimachinery::Value;
 use apimachinery::yaml::Documents;
+use apimachinery::{ResourceExt, Value};
 use posix::{Process, path};
 
 use crate::client::Resource as Kind;
@@ -27,20 +27,20 @@ struct Resource {
 
 impl Resource {
     fn new(object: Value) -> Resource {
-        let name = object["metadata"]["name"].as_str().unwrap_or_default().to_string();
+        let name = object.name().to_string();
         Resource { object, names: vec![name], has_hash: false }
     }
 
     fn name(&self) -> &str {
-        self.object["metadata"]["name"].as_str().unwrap_or_default()
+        self.object.name()
     }
 
     fn namespace(&self) -> &str {
-        self.object["metadata"]["namespace"].as_str().unwrap_or_default()
+        self.object.namespace()
     }
 
     fn kind(&self) -> &str {
-        self.object["kind"].as_str().unwrap_or_default()
+        self.object["kind"].text()
     }
 
     fn rename(&mut self, name: String) {
@@ -289,5 +289,5 @@ fn append(resources: &mut Vec<Resource>, more: Vec<Resource>) -> Result<(), Stri
 }
 
 fn texts(list: &Value) -> impl Iterator<Item = &str> {
-    list.as_array().into_iter().flatten().filter_map(Value::as_str)
+    list.items().iter().filter_map(Value::as_str)
 }

@@ -1,6 +1,6 @@
 //! The final build steps: appends name hashes, updates name references and sorts the objects.
 
-use apimachinery::{Value, kinds};
+use apimachinery::{ResourceExt, Value, kinds};
 use serde_json::json;
 
 use super::Resource;
@@ -13,8 +13,7 @@ pub(super) fn finish(resources: &mut [Resource]) {
     }
     let all = resources.to_vec();
     for one in resources.iter_mut() {
-        let is_known =
-            kinds::kind(one.object["apiVersion"].as_str().unwrap_or_default(), one.kind());
+        let is_known = kinds::kind(one.object["apiVersion"].text(), one.kind());
         if is_known.is_some() && !["ConfigMap", "Secret"].contains(&one.kind()) {
             let namespace = one.namespace().to_string();
             follow(&mut one.object, "", &all, &namespace);

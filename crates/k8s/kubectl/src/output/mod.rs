@@ -10,8 +10,8 @@ mod typed;
 
 use std::cell::Cell;
 
-use apimachinery::Value;
 use apimachinery::jsonpath::Template;
+use apimachinery::{ResourceExt, Value};
 use apimachinery::{json, yaml};
 
 use columns::CustomColumns;
@@ -165,7 +165,7 @@ fn names(object: &Value, operation: &str) -> String {
     if let Some(items) = object["items"].as_array() {
         return items.iter().map(|item| names(item, operation)).collect();
     }
-    let api_version = object["apiVersion"].as_str().unwrap_or_default();
+    let api_version = object["apiVersion"].text();
     let kind = object["kind"].as_str().unwrap_or("<unknown>").to_lowercase();
     let name = object["metadata"]["name"].as_str().filter(|name| !name.is_empty());
     let name = name.unwrap_or("<unknown>");

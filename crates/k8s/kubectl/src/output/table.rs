@@ -3,9 +3,9 @@
 //!
 //! If the server returns no table, the fallback shows each object's name and age.
 
-use apimachinery::Value;
 use apimachinery::age::{human, parse_time};
 use apimachinery::kinds::quantity;
+use apimachinery::{ResourceExt, Value};
 use golang::tabwriter::Columns;
 use serde_json::json;
 
@@ -54,7 +54,7 @@ impl Printer {
     /// Formats a table's rows, with a header the first time. `event` is an optional first column.
     pub(crate) fn text(&mut self, table: &Value, event: Option<&str>) -> String {
         let given = table["columnDefinitions"].as_array().filter(|columns| !columns.is_empty());
-        let rows = table["rows"].as_array().map_or(&[][..], Vec::as_slice);
+        let rows = table["rows"].items();
         if rows.is_empty() {
             return String::new();
         }
@@ -76,9 +76,8 @@ impl Printer {
 
     /// The visible columns and their indexes.
     fn shown(&self) -> impl Iterator<Item = (usize, &Value)> {
-        let is_shown = |(_, column): &(usize, &Value)| {
-            self.options.wide || column["priority"].as_i64().unwrap_or(0) == 0
-        };
+        let is_shown =
+            |(_, column): &(usize, &Value)| self.options.wide || column["priority"].int() == 0;
         self.definitions.iter().enumerate().filter(is_shown)
     }
 
@@ -90,7 +89,7 @@ impl Printer {
         if self.options.with_namespace {
             names.push("NAMESPACE".into());
         }
-        let own = self.shown().map(|(_, column)| column["name"].as_str().unwrap_or_default());
+        let own = self.shown().map(|(_, column)| column["name"].text());
         names.extend(own.map(str::to_uppercase));
         let label = |name: &String| name.rsplit('/').next().unwrap_or_default().to_uppercase();
         names.extend(self.options.labels.iter().map(label));
@@ -104,7 +103,7 @@ impl Printer {
         let metadata = &row["object"]["metadata"];
         let mut cells: Vec<String> = event.map(|event| format!("{event:<8}")).into_iter().collect();
         if self.options.with_namespace {
-            cells.push(metadata["namespace"].as_str().unwrap_or_default().into());
+            cells.push(metadata["namespace"].text().into());
         }
         for (at, column) in self.shown() {
             let cell = cell(&row["cells"][at]);
@@ -115,7 +114,7 @@ impl Printer {
             }
         }
         for label in &self.options.labels {
-            cells.push(metadata["labels"][label].as_str().unwrap_or_default().into());
+            cells.push(metadata["labels"][label].text().into());
         }
         if self.options.show_labels {
             cells.push(labels(&metadata["labels"]));
@@ -127,9 +126,8 @@ impl Printer {
 /// `a=b,c=d`, or `<none>`.
 fn labels(labels: &Value) -> String {
     let pairs = labels.as_object().into_iter().flatten();
-    let pairs: Vec<String> = pairs
-        .map(|(name, value)| format!("{name}={}", value.as_str().unwrap_or_default()))
-        .collect();
+    let pairs: Vec<String> =
+        pairs.map(|(name, value)| format!("{name}={}", value.text())).collect();
     if pairs.is_empty() { "<none>".into() } else { pairs.join(",") }
 }
 
@@ -154,7 +152,7 @@ pub(crate) fn table(context: &Context, answer: Value) -> Value {
         return answer;
     }
     let row = |object: &Value| {
-        let born = object["metadata"]["creationTimestamp"].as_str().unwrap_or_default();
+        let born = object.meta_text("creationTimestamp");
         let age = age(context, born);
         json!({"cells": [object["metadata"]["name"], age], "object": object})
     };

@@ -1,13 +1,13 @@
 //! Serialises JSON like a Go struct: struct fields in declaration order, map keys in byte order.
 
-use apimachinery::Value;
 use apimachinery::json::{compact, indented};
 use apimachinery::kinds::{Shape, Type, kind};
+use apimachinery::{ResourceExt, Value};
 use golang::json::string;
 
 /// Indented JSON. The fields of an unknown kind are in byte order.
 pub(super) fn json(object: &Value) -> String {
-    let text = |name: &str| object[name].as_str().unwrap_or_default();
+    let text = |name: &str| object[name].text();
     match kind(text("apiVersion"), text("kind")) {
         Some(kind) => {
             let mut text = String::new();

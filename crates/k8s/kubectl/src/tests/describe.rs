@@ -3,7 +3,7 @@
 use std::task::{Context, Poll, Waker};
 
 use apimachinery::status::Status;
-use apimachinery::{Value, resources};
+use apimachinery::{ResourceExt, Value, resources};
 use serde_json::json;
 
 use super::{compare, recordings, words};
@@ -14,7 +14,7 @@ use crate::describe::Describer;
 struct World(Vec<Value>);
 
 fn at<'v>(object: &'v Value, path: &str) -> &'v str {
-    path.split('.').fold(object, |value, field| &value[field]).as_str().unwrap_or_default()
+    path.split('.').fold(object, |value, field| &value[field]).text()
 }
 
 fn unescaped(text: &str) -> String {
@@ -55,7 +55,7 @@ impl World {
                         let is_not = field.ends_with('!');
                         let field = field.trim_end_matches('!');
                         let value = match key {
-                            "labelSelector" => object["metadata"]["labels"][field].as_str(),
+                            "labelSelector" => object.labels()[field].as_str(),
                             _ => Some(at(object, field)),
                         };
                         (value == Some(wanted)) != is_not

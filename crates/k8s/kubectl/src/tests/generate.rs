@@ -1,6 +1,6 @@
 //! Manifests that `create` and `run` print without a server.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use golang::pflag::FlagSet;
 
 use super::{Files, compare, recordings, words};
@@ -91,10 +91,7 @@ fn check(path: &str) {
                 recorded.output.clone()
             }
             (Ok(objects), "name") if objects[0]["kind"] == "ConfigMap" => {
-                format!(
-                    "configmap/{}\n",
-                    objects[0]["metadata"]["name"].as_str().unwrap_or_default()
-                )
+                format!("configmap/{}\n", objects[0].name())
             }
             _ => continue,
         };

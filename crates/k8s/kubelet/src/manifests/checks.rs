@@ -4,11 +4,9 @@
 //! more rules to the mirror pod. A static pod may have to run before the API server does, so it may
 //! not reference API objects.
 
-use apimachinery::Value;
 use apimachinery::selector::names;
+use apimachinery::{ResourceExt, Value};
 use golang::quote::quote;
-
-use crate::volumes::{list, text};
 
 const RESTARTS: [&str; 3] = ["Always", "Never", "OnFailure"];
 const HOST_PATHS: [&str; 8] = [
@@ -44,7 +42,7 @@ impl Causes {
     }
 
     fn required(&mut self, of: &Value, path: &str, field: &str) {
-        if text(of, field).is_empty() {
+        if of[field].text().is_empty() {
             self.add(&format!("{path}.{field}"), "Required value");
         }
     }
@@ -66,7 +64,7 @@ impl Causes {
 
     /// Validates a volume or container name: a DNS label that must be unique.
     fn label<'v>(&mut self, of: &'v Value, path: &str, seen: &mut Vec<&'v str>) {
-        let (name, field) = (text(of, "name"), format!("{path}.name"));
+        let (name, field) = (of["name"].text(), format!("{path}.name"));
         if name.is_empty() {
             return self.add(&field, "Required value");
         }
@@ -78,39 +76,39 @@ impl Causes {
     }
 
     fn of_spec(&mut self, pod: &Value) {
-        let (spec, name) = (&pod["spec"], text(&pod["metadata"], "name"));
+        let (spec, name) = (&pod["spec"], pod.name());
         self.invalid(name, "metadata.name", names::subdomain(name));
         let (mut volumes, mut containers) = (Vec::new(), Vec::new());
-        for (at, volume) in list(spec, "volumes").enumerate() {
+        for (at, volume) in spec["volumes"].items().iter().enumerate() {
             let path = format!("spec.volumes[{at}]");
             self.label(volume, &path, &mut volumes);
             let host = &volume["hostPath"];
             if host.is_object() {
                 let path = format!("{path}.hostPath");
                 self.required(host, &path, "path");
-                self.one_of(text(host, "type"), &format!("{path}.type"), &HOST_PATHS);
+                self.one_of(host["type"].text(), &format!("{path}.type"), &HOST_PATHS);
             }
         }
-        if list(spec, "containers").next().is_none() {
+        if spec["containers"].items().is_empty() {
             self.add("spec.containers", "Required value");
         }
         for field in ["containers", "initContainers"] {
-            for (at, container) in list(spec, field).enumerate() {
+            for (at, container) in spec[field].items().iter().enumerate() {
                 let path = format!("spec.{field}[{at}]");
                 self.label(container, &path, &mut containers);
                 self.required(container, &path, "image");
                 self.of_mounts(container, &path, &volumes);
             }
         }
-        let restarts = Some(text(spec, "restartPolicy")).filter(|policy| !policy.is_empty());
+        let restarts = Some(spec["restartPolicy"].text()).filter(|policy| !policy.is_empty());
         self.one_of(restarts.unwrap_or("Always"), "spec.restartPolicy", &RESTARTS);
     }
 
     fn of_mounts(&mut self, container: &Value, path: &str, volumes: &[&str]) {
         let mut folders = Vec::new();
-        for (at, mount) in list(container, "volumeMounts").enumerate() {
+        for (at, mount) in container["volumeMounts"].items().iter().enumerate() {
             let path = format!("{path}.volumeMounts[{at}]");
-            let (name, folder) = (text(mount, "name"), text(mount, "mountPath"));
+            let (name, folder) = (mount["name"].text(), mount["mountPath"].text());
             self.required(mount, &path, "name");
             if !volumes.contains(&name) {
                 self.add(&format!("{path}.name"), format!("Not found: {}", quote(name.as_bytes())));
@@ -126,26 +124,27 @@ impl Causes {
 
 /// The first API resource that a pod references.
 fn reference(spec: &Value) -> Option<&'static str> {
-    if !text(spec, "serviceAccountName").is_empty() {
+    if !spec["serviceAccountName"].text().is_empty() {
         return Some("serviceaccounts");
     }
-    let containers = || ["containers", "initContainers"].into_iter().flat_map(|of| list(spec, of));
-    let volumes = || list(spec, "volumes");
-    let sources = || volumes().flat_map(|volume| list(&volume["projected"], "sources"));
+    let containers =
+        || ["containers", "initContainers"].into_iter().flat_map(|of| spec[of].items().iter());
+    let volumes = || spec["volumes"].items().iter();
+    let sources = || volumes().flat_map(|volume| volume["projected"]["sources"].items().iter());
     let names = |source: &str, variable: &str, volume: &str| {
-        containers().flat_map(|it| list(it, "envFrom")).any(|it| it[source].is_object())
+        containers().flat_map(|it| it["envFrom"].items().iter()).any(|it| it[source].is_object())
             || containers()
-                .flat_map(|it| list(it, "env"))
+                .flat_map(|it| it["env"].items().iter())
                 .any(|it| it["valueFrom"][variable].is_object())
             || volumes().chain(sources()).any(|it| it[volume].is_object())
     };
     let has_volume = |field: &str| volumes().any(|volume| volume[field].is_object());
     let has_source = |field: &str| sources().any(|source| source[field].is_object());
-    let pulls_with_secret = list(spec, "imagePullSecrets").next().is_some();
+    let pulls_with_secret = spec["imagePullSecrets"].items().iter().next().is_some();
     let all = [
         (pulls_with_secret || names("secretRef", "secretKeyRef", "secret"), "secrets"),
         (names("configMapRef", "configMapKeyRef", "configMap"), "configmaps"),
-        (list(spec, "resourceClaims").next().is_some(), "resourceclaims"),
+        (!spec["resourceClaims"].items().is_empty(), "resourceclaims"),
         (has_volume("csi"), "csidrivers (via CSI volumes)"),
         (has_volume("persistentVolumeClaim"), "persistentvolumeclaims"),
         (has_volume("ephemeral"), "persistentvolumeclaims (via ephemeral volumes)"),

@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use apimachinery::Value;
 use apimachinery::status::Status;
+use apimachinery::{ResourceExt, Value};
 use client_go::{stamp, within};
 use serde_json::json;
 
@@ -147,11 +147,7 @@ impl Node {
         let status = self.node_status(&node["status"]);
         let same = |field: &str| node["status"][field] == status[field];
         let ready = |status: &Value| {
-            let ready = status["conditions"]
-                .as_array()
-                .into_iter()
-                .flatten()
-                .find(|it| it["type"] == "Ready");
+            let ready = status["conditions"].items().iter().find(|it| it["type"] == "Ready");
             ready.map(|it| (it["status"].clone(), it["message"].clone()))
         };
         if !same("addresses") || ready(&node["status"]) != ready(&status) {
@@ -166,7 +162,7 @@ impl Node {
         let now = stamp(self.kernel().wall_us());
         let condition = |kind: &str, is_true: bool, reason: &str, message: &str| {
             let wanted = if is_true { "True" } else { "False" };
-            let known = old["conditions"].as_array().into_iter().flatten();
+            let known = old["conditions"].items().iter();
             let known = known.clone().find(|old| old["type"] == kind && old["status"] == wanted);
             json!({
                 "type": kind, "status": wanted, "reason": reason, "message": message, "lastHeartbeatTime": now,

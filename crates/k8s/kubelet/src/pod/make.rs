@@ -2,12 +2,12 @@
 
 use std::rc::Rc;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
 use super::{BACKOFF_MAX_US, BACKOFF_US, Pod, sync_us};
 use crate::containers::{ContainerConfig, Image};
 use crate::node::Node;
-use crate::volumes::{self, Lacking, list, text};
+use crate::volumes::{self, Lacking};
 
 /// The time it takes to pull an image.
 const PULL_US: u64 = 800_000;
@@ -97,7 +97,7 @@ impl Pod {
     ) -> Result<ContainerConfig, Lacking> {
         let env = volumes::env(&node.api, pod, wish).await?;
         let words = |field: &str| -> Vec<String> {
-            let words = list(wish, field).filter_map(Value::as_str);
+            let words = wish[field].items().iter().filter_map(Value::as_str);
             words.map(|word| volumes::expanded(word, &env)).collect()
         };
         let (command, args) = (words("command"), words("args"));
@@ -121,8 +121,8 @@ impl Pod {
         Ok(ContainerConfig {
             mounts,
             host_name: volumes::host_name(&**node.kernel(), pod),
-            name: text(wish, "name").into(),
-            cwd: text(wish, "workingDir").into(),
+            name: wish["name"].text().into(),
+            cwd: wish["workingDir"].text().into(),
             pod: sandbox,
             image,
             words,

@@ -3,8 +3,8 @@
 
 mod render;
 
-use apimachinery::Value;
 use apimachinery::resources::of_kind;
+use apimachinery::{ResourceExt, Value};
 
 use crate::client::{Client, Request, Resource};
 use crate::context::Context;
@@ -65,7 +65,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
         let name = format!("{}, Resource={}", resource.api_version(), resource.name);
         return Err(format!("GVR ({name}) not found in OpenAPI schema").into());
     };
-    let text = |name: &str| kind[name].as_str().unwrap_or_default();
+    let text = |name: &str| kind[name].text();
     let mut head = String::new();
     if !text("group").is_empty() {
         head = format!("GROUP:      {}\n", text("group"));

@@ -1,6 +1,6 @@
 //! Renders a schema like the `plaintext` template of kubectl's `pkg/explain/v2`.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 
 /// The field to explain and the output options.
 pub(super) struct Asked<'a> {
@@ -41,14 +41,14 @@ impl<'a> Schemas<'a> {
 
     /// Follows a schema's `$ref`. Returns the target and the reference.
     fn resolve(&self, schema: &'a Value) -> (&'a Value, &'a str) {
-        let reference = schema["$ref"].as_str().unwrap_or_default();
+        let reference = schema["$ref"].text();
         let name = reference.rsplit('/').next().unwrap_or_default();
         (self.all.get(name).unwrap_or(schema), reference)
     }
 
     /// The subschemas of a non-object schema: `allOf` parts, array items and map values.
     fn inner(schema: &'a Value) -> impl Iterator<Item = &'a Value> {
-        let parts = schema["allOf"].as_array().into_iter().flatten();
+        let parts = schema["allOf"].items().iter();
         let values = Some(&schema["additionalProperties"]).filter(|values| values.is_object());
         parts.chain(schema.get("items")).chain(values)
     }

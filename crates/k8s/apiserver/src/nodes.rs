@@ -5,8 +5,8 @@
 
 use std::rc::Rc;
 
-use apimachinery::Value;
 use apimachinery::status::Status;
+use apimachinery::{ResourceExt, Value};
 use bytes::Bytes;
 use posix::{CallResult, Caller};
 use prost::Message;
@@ -14,7 +14,7 @@ use proto::Metadata;
 use proto::http::{self, METHOD};
 
 use crate::answer::{Outcome, bad_request, internal, refused};
-use crate::objects::Place;
+use crate::objects::ObjectRef;
 use crate::request::{Request, Target};
 use crate::serve::Server;
 
@@ -36,15 +36,15 @@ async fn place(
 ) -> Outcome<(String, String)> {
     let object = async |plural: &str, namespace: Option<&str>, name: &str| -> Outcome<Value> {
         let resource =
-            server.registry.get("", "v1", plural).ok_or_else(crate::objects::nothing_there)?;
+            server.registry.get("", "v1", plural).ok_or_else(crate::objects::resource_not_found)?;
         server.follow(&resource);
-        Place { server, resource: &resource, namespace, name, subresource: "" }.get().await
+        ObjectRef { server, resource: &resource, namespace, name, subresource: "" }.get().await
     };
     let name = target.name.as_deref().unwrap_or_default();
     let namespace = target.namespace.as_deref();
     let pod = object("pods", namespace, name).await?;
     let names = |field: &str| -> Vec<String> {
-        let all = pod["spec"][field].as_array().into_iter().flatten();
+        let all = pod["spec"][field].items().iter();
         all.filter_map(|it| it["name"].as_str()).map(String::from).collect()
     };
     let (main, starting) = (names("containers"), names("initContainers"));
@@ -73,7 +73,7 @@ async fn place(
     };
     let node = object("nodes", None, node_name).await?;
     let status = &node["status"];
-    let addresses = status["addresses"].as_array().into_iter().flatten();
+    let addresses = status["addresses"].items().iter();
     let address = addresses
         .clone()
         .find(|it| it["type"] == "InternalIP")

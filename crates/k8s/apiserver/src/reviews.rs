@@ -5,13 +5,13 @@
 
 use std::rc::Rc;
 
-use apimachinery::Value;
 use apimachinery::json::compact;
+use apimachinery::{ResourceExt, Value};
 use proto::http::Response;
 use serde_json::json;
 
 use crate::answer::{Cause, Named, Outcome, json_body, refused};
-use crate::authz::{self, User, What, Wish};
+use crate::authz::{self, Attributes, User, What};
 use crate::meta;
 use crate::request::{Request, Target};
 use crate::serve::Server;
@@ -50,7 +50,6 @@ async fn access(server: &Rc<Server>, request: &Request, of_self: bool) -> Outcom
     let kind = if of_self { "SelfSubjectAccessReview" } else { "SubjectAccessReview" };
     let mut review = request.json_as(kind)?;
     let spec = &review["spec"];
-    let text = |value: &Value, name: &str| value[name].as_str().unwrap_or_default().to_string();
     let some = |text: String| Some(text).filter(|text| !text.is_empty());
     let (of_objects, of_paths) = (&spec["resourceAttributes"], &spec["nonResourceAttributes"]);
     if of_objects.is_null() == of_paths.is_null() {
@@ -60,25 +59,28 @@ async fn access(server: &Rc<Server>, request: &Request, of_self: bool) -> Outcom
         let named = Named { group, plural: String::new(), kind: String::new() };
         return Err(named.invalid("", &[cause]));
     }
-    let wish = match of_objects.is_null() {
-        true => Wish { verb: text(of_paths, "verb"), what: What::Path(text(of_paths, "path")) },
+    let attributes = match of_objects.is_null() {
+        true => Attributes {
+            verb: of_paths["verb"].string(),
+            what: What::Path(of_paths["path"].string()),
+        },
         false => {
             let target = Target {
-                group: text(of_objects, "group"),
-                version: text(of_objects, "version"),
-                namespace: some(text(of_objects, "namespace")),
-                plural: text(of_objects, "resource"),
-                name: some(text(of_objects, "name")),
-                subresource: some(text(of_objects, "subresource")),
+                group: of_objects["group"].string(),
+                version: of_objects["version"].string(),
+                namespace: some(of_objects["namespace"].string()),
+                plural: of_objects["resource"].string(),
+                name: some(of_objects["name"].string()),
+                subresource: some(of_objects["subresource"].string()),
             };
-            Wish { verb: text(of_objects, "verb"), what: What::Objects(target) }
+            Attributes { verb: of_objects["verb"].string(), what: What::Objects(target) }
         }
     };
-    let groups = spec["groups"].as_array().into_iter().flatten();
+    let groups = spec["groups"].items().iter();
     let groups = groups.filter_map(|group| group.as_str().map(String::from));
-    let other = User { name: text(spec, "user"), groups: groups.collect() };
+    let other = User { name: spec["user"].string(), groups: groups.collect() };
     let user = if of_self { &request.user } else { &other };
-    let status = match authz::decide(server, user, &wish).await {
+    let status = match authz::decide(server, user, &attributes).await {
         Ok(reason) if reason.is_empty() => json!({ "allowed": true }),
         Ok(reason) => json!({ "allowed": true, "reason": reason }),
         Err(why) if why.is_empty() => json!({ "allowed": false }),

@@ -6,11 +6,11 @@
 #![allow(clippy::result_large_err)]
 
 mod api;
+mod connection;
 mod events;
 mod health;
 pub mod jws;
 mod kubeconfig;
-mod line;
 mod program;
 mod store;
 
@@ -19,4 +19,4 @@ pub use events::{Event, record, stamp};
 pub use health::Health;
 pub use kubeconfig::Config;
 pub use program::{Flags, Followed, Running, ready, within};
-pub use store::{Store, meta};
+pub use store::Store;

@@ -5,11 +5,11 @@
 //!
 //! The `pod-template-hash` differs from upstream's, which hashes a dump of Go structs.
 
-use client_go::{Api, meta, record};
+use client_go::{Api, record};
 use std::rc::Rc;
 
-use apimachinery::Value;
 use apimachinery::json::compact;
+use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
 use crate::manager::Stores;
@@ -24,7 +24,7 @@ pub(crate) const HASH: &str = "pod-template-hash";
 /// The hash alphabet. It has no vowels, to avoid forming words.
 const LETTERS: &[u8] = b"bcdfghjklmnpqrstvwxz2456789";
 
-pub(crate) async fn tend(api: &Api, stores: &Stores) {
+pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
     let api = api.by(NAME);
     for deployment in stores.deployments.all() {
         if deployment["metadata"]["deletionTimestamp"].is_null() {
@@ -66,10 +66,7 @@ pub(crate) fn share(value: &Value, of: u64, rounds_up: bool) -> u64 {
 }
 
 fn revision(set: &Value) -> u64 {
-    set["metadata"]["annotations"][REVISION]
-        .as_str()
-        .and_then(|text| text.parse().ok())
-        .unwrap_or(0)
+    set.annotations()[REVISION].as_str().and_then(|text| text.parse().ok()).unwrap_or(0)
 }
 
 async fn roll(api: &Api, stores: &Stores, deployment: &Value) {
@@ -121,7 +118,7 @@ async fn roll(api: &Api, stores: &Stores, deployment: &Value) {
     }
     if spec["paused"] != true {
         let least = if is_recreated { 0 } else { wanted.saturating_sub(lacking) };
-        for (set, replicas) in give_way(&sets, &hash, least) {
+        for (set, replicas) in scale_down_old_sets(&sets, &hash, least) {
             scale(api, stores, deployment, set, replicas, None, most).await;
         }
     }
@@ -130,13 +127,17 @@ async fn roll(api: &Api, stores: &Stores, deployment: &Value) {
 
 /// The new sizes of the old sets, keeping `least` pods available (`reconcileOldReplicaSets`).
 /// Unready pods are removed first, within a budget that allows for the new set's unavailable pods.
-fn give_way<'s>(sets: &'s [Rc<Value>], hash: &str, least: u64) -> Vec<(&'s Rc<Value>, u64)> {
+fn scale_down_old_sets<'s>(
+    sets: &'s [Rc<Value>],
+    hash: &str,
+    least: u64,
+) -> Vec<(&'s Rc<Value>, u64)> {
     let replicas = |set: &Rc<Value>| count(&set["spec"]["replicas"]);
     let available = |set: &Rc<Value>| count(&set["status"]["availableReplicas"]);
     let lacks = |set: &Rc<Value>| replicas(set).saturating_sub(available(set));
     let (new, mut old): (Vec<_>, Vec<_>) =
         sets.iter().partition(|set| set["spec"]["template"]["metadata"]["labels"][HASH] == hash);
-    old.sort_by_key(|set| meta(set, "creationTimestamp"));
+    old.sort_by_key(|set| set.meta_text("creationTimestamp"));
     let total: u64 = sets.iter().map(replicas).sum();
     let missing: u64 = new.into_iter().map(lacks).sum();
     let mut idle = total.saturating_sub(least + missing);
@@ -176,13 +177,13 @@ async fn create(
     let (mut template, mut selector) = (spec["template"].clone(), spec["selector"].clone());
     template["metadata"]["labels"][HASH] = hash.into();
     selector["matchLabels"][HASH] = hash.into();
-    let name = format!("{}-{hash}", meta(deployment, "name"));
+    let name = format!("{}-{hash}", deployment.name());
     let set = json!({
         "apiVersion": "apps/v1",
         "kind": "ReplicaSet",
         "metadata": {
             "name": name,
-            "namespace": meta(deployment, "namespace"),
+            "namespace": deployment.namespace(),
             "labels": template["metadata"]["labels"],
             "annotations": {
                 REVISION: revision.to_string(),
@@ -206,7 +207,7 @@ async fn create(
 
 /// Sets the Deployment's revision annotation.
 async fn number(api: &Api, stores: &Stores, deployment: &Value, revision: u64) {
-    let known = stores.deployments.get(meta(deployment, "namespace"), meta(deployment, "name"));
+    let known = stores.deployments.get(deployment.namespace(), deployment.name());
     let Some(known) =
         known.filter(|it| it["metadata"]["annotations"][REVISION] != *revision.to_string())
     else {
@@ -240,7 +241,7 @@ async fn scale(
         return false;
     }
     let way = if replicas > now { "up" } else { "down" };
-    let text = format!("Scaled {way} replica set {} from {now} to {replicas}", meta(set, "name"));
+    let text = format!("Scaled {way} replica set {} from {now} to {replicas}", set.name());
     record(api, deployment, NAME, "ScalingReplicaSet", &text).await;
     true
 }
@@ -271,7 +272,10 @@ mod tests {
                 set("b", old[1].0, old[1].1),
                 set("c", new.0, new.1),
             ];
-            give_way(&sets, "c", least).into_iter().map(|(_, replicas)| replicas).collect()
+            scale_down_old_sets(&sets, "c", least)
+                .into_iter()
+                .map(|(_, replicas)| replicas)
+                .collect()
         };
         // Just scaled from two to four: one unready pod may be removed.
         assert_eq!(kept([(4, 2), (0, 0)], (1, 0), 3), [3]);

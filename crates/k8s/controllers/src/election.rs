@@ -9,8 +9,8 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use std::task::Poll;
 
-use apimachinery::Value;
 use apimachinery::status::Status;
+use apimachinery::{ResourceExt, Value};
 use client_go::{Api, record, within};
 use golang::klog;
 use posix::{Exit, Process, ToolResult};
@@ -95,7 +95,7 @@ impl Election {
     }
 
     /// Logs the loss of leadership and returns exit status 1.
-    pub(crate) async fn mourn(&self, process: &Process) -> ToolResult {
+    pub(crate) async fn log_leadership_lost(&self, process: &Process) -> ToolResult {
         let text = format!("\"{}\"", self.candidate.lost);
         say(process, 'E', self.candidate.lost_at, &text).await?;
         Ok(1)
@@ -215,7 +215,7 @@ impl Election {
             self.see(lease.clone());
         }
         let is_mine = self.is_mine(&lease);
-        let is_held = !lease["spec"]["holderIdentity"].as_str().unwrap_or_default().is_empty();
+        let is_held = !lease["spec"]["holderIdentity"].text().is_empty();
         if is_held && !is_mine && !self.is_free() {
             return Ok(false);
         }
@@ -256,8 +256,8 @@ impl Election {
     /// Whether the lease has gone unrenewed for its whole duration.
     fn is_free(&self) -> bool {
         let (lease, since_us) = &*self.seen.borrow();
-        let patience_s = lease["spec"]["leaseDurationSeconds"].as_u64().unwrap_or(LEASE_S);
-        self.api.kernel.now_us() >= since_us + patience_s * 1_000_000
+        let timeout_s = lease["spec"]["leaseDurationSeconds"].as_u64().unwrap_or(LEASE_S);
+        self.api.kernel.now_us() >= since_us + timeout_s * 1_000_000
     }
 
     /// Records a `LeaderElection` event on the lease.

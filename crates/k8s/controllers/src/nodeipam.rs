@@ -5,8 +5,9 @@
 use core::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::cell::Cell;
 
-use apimachinery::Value;
-use client_go::{Api, Flags, meta, record};
+use apimachinery::net::parse_cidr;
+use apimachinery::{ResourceExt, Value};
+use client_go::{Api, Flags, record};
 use serde_json::json;
 
 use crate::manager::Stores;
@@ -30,16 +31,13 @@ struct Block {
 impl Block {
     /// `10.244.0.0/16`.
     fn parse(text: &str) -> Result<Block, String> {
-        let wrong = || format!("invalid CIDR address: {text}");
-        let (address, prefix) = text.split_once('/').ok_or_else(wrong)?;
-        let (number, is_v4) = match address.parse().map_err(|_| wrong())? {
+        let (address, prefix) =
+            parse_cidr(text).ok_or_else(|| format!("invalid CIDR address: {text}"))?;
+        let (number, is_v4) = match address {
             IpAddr::V4(address) => (u128::from(u32::from(address)), true),
             IpAddr::V6(address) => (u128::from(address), false),
         };
-        let mut block = Block { first: 0, prefix: prefix.parse().map_err(|_| wrong())?, is_v4 };
-        if block.prefix > block.bits() {
-            return Err(wrong());
-        }
+        let mut block = Block { first: 0, prefix, is_v4 };
         block.first = number & !block.rest();
         Ok(block)
     }
@@ -125,7 +123,7 @@ impl Networks {
     }
 }
 
-pub(crate) async fn tend(program: &Api, stores: &Stores) {
+pub(crate) async fn reconcile(program: &Api, stores: &Stores) {
     if stores.memory.networks.pods.is_empty() {
         return;
     }
@@ -137,7 +135,7 @@ pub(crate) async fn tend(program: &Api, stores: &Stores) {
 }
 
 fn parts(node: &Value) -> impl Iterator<Item = &str> {
-    node["spec"]["podCIDRs"].as_array().into_iter().flatten().filter_map(Value::as_str)
+    node["spec"]["podCIDRs"].items().iter().filter_map(Value::as_str)
 }
 
 async fn assign(api: &Api, stores: &Stores, node: &Value) -> Result<(), String> {
@@ -149,7 +147,7 @@ async fn assign(api: &Api, stores: &Stores, node: &Value) -> Result<(), String> 
     let mut own = Vec::new();
     for network in &networks.pods {
         let Some(part) = network.part(&taken) else {
-            let text = format!("Node {} status is now: CIDRNotAvailable", meta(node, "name"));
+            let text = format!("Node {} status is now: CIDRNotAvailable", node.name());
             record(api, node, "cidrAllocator", "CIDRNotAvailable", &text).await;
             return Err(FULL.into());
         };

@@ -5,8 +5,8 @@ use std::rc::Rc;
 
 use apimachinery::resources::of_kind;
 use apimachinery::status::Status;
-use apimachinery::{Value, yaml};
-use client_go::{Api, Config, meta};
+use apimachinery::{ResourceExt, Value, yaml};
+use client_go::{Api, Config};
 use posix::Kernel;
 use serde_json::json;
 
@@ -38,7 +38,7 @@ impl Client {
     /// A client from a kubeconfig file.
     pub(crate) fn of_file(context: &Context, path: &str) -> Outcome<Client> {
         let kubeconfig = kubeconfig::read(context, path).while_doing(LOADING)?;
-        let server = kubeconfig["clusters"][0]["cluster"]["server"].as_str().unwrap_or_default();
+        let server = kubeconfig["clusters"][0]["cluster"]["server"].text();
         Client::at(context, path, server)
     }
 
@@ -71,7 +71,7 @@ impl Client {
         context.write(&path, yaml::write(document), 0o600)?;
         let config = Config::read(&context.process, &path, "");
         context.remove(&path)?;
-        let server = document["clusters"][0]["cluster"]["server"].as_str().unwrap_or_default();
+        let server = document["clusters"][0]["cluster"]["server"].text();
         Ok(Client::new(context, server, &config?))
     }
 
@@ -88,17 +88,17 @@ impl Client {
     }
 
     /// Turns this into a dry-run client, which performs reads and only prints writes.
-    pub(crate) fn telling(self, context: &Context) -> Client {
+    pub(crate) fn into_dry_run(self, context: &Context) -> Client {
         let way = match self.way {
             Way::Asks(api) => Way::Tells(DryRun::new(context, Some(api))),
-            telling => telling,
+            into_dry_run => into_dry_run,
         };
         Client { way, ..self }
     }
 
-    /// Like `telling`, if `is_dry` is set.
-    pub(crate) fn telling_if(self, context: &Context, is_dry: bool) -> Client {
-        if is_dry { self.telling(context) } else { self }
+    /// Like `into_dry_run`, if `is_dry` is set.
+    pub(crate) fn dry_run_if(self, context: &Context, is_dry: bool) -> Client {
+        if is_dry { self.into_dry_run(context) } else { self }
     }
 
     /// Formats connection errors as Go's HTTP client does.
@@ -180,12 +180,11 @@ impl Client {
     }
 
     async fn put_once(&self, object: &Value) -> Result<(), Status> {
-        let text = |field: &str| object[field].as_str().unwrap_or_default().to_string();
-        let path =
-            |name: &str| path(&text("apiVersion"), &text("kind"), meta(object, "namespace"), name);
+        let text = |field: &str| object[field].string();
+        let path = |name: &str| path(&text("apiVersion"), &text("kind"), object.namespace(), name);
         let taken = match self.create(&path(""), object).await {
             Ok(_) => return Ok(()),
-            Err(status) if status.reason == "AlreadyExists" => path(meta(object, "name")),
+            Err(status) if status.reason == "AlreadyExists" => path(object.name()),
             Err(status) => return Err(status),
         };
         let there = self.get(&taken).await?;

@@ -3,11 +3,11 @@
 
 use std::rc::Rc;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
 use super::{Job, OWN, create};
-use crate::objects::{DeleteOptions, Place};
+use crate::objects::{DeleteOptions, ObjectRef};
 use crate::serve::Server;
 
 /// Each APIService with its group priority and version priority in discovery.
@@ -61,8 +61,8 @@ fn service(name: &str, [of_group, of_version]: [i64; 2], managed: &str) -> Value
 /// `v1.stable.example.com` for each served version of a CRD.
 fn names(definition: &Value) -> Vec<String> {
     let spec = &definition["spec"];
-    let group = spec["group"].as_str().unwrap_or_default();
-    let versions = spec["versions"].as_array().into_iter().flatten();
+    let group = spec["group"].text();
+    let versions = spec["versions"].items().iter();
     let versions = versions.filter(|version| version["served"] == true);
     let versions = versions.filter_map(|version| version["name"].as_str());
     versions.map(|version| format!("{version}.{group}")).collect()
@@ -83,8 +83,13 @@ pub(crate) async fn withdraw(server: &Rc<Server>, definition: &Value) {
     let others = others.map(|other| format!("{}.{}", other.version, other.named.group));
     let others: Vec<String> = others.collect();
     for name in names(definition).into_iter().filter(|name| !others.contains(name)) {
-        let place =
-            Place { server, resource: &resource, namespace: None, name: &name, subresource: "" };
+        let place = ObjectRef {
+            server,
+            resource: &resource,
+            namespace: None,
+            name: &name,
+            subresource: "",
+        };
         let _ = place.delete(&DeleteOptions::default()).await;
     }
 }

@@ -3,7 +3,7 @@
 //! Most are in tables; those that depend on other fields are code. Left out: cloud-specific
 //! volumes.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use serde_json::{Map, json};
 
 /// Kind, path and value. A path only follows fields that exist. `[]` means each item, and `|`
@@ -123,7 +123,7 @@ lifecycle.postStart|preStop.httpGet.scheme "HTTP"
 const CONTAINERS: [&str; 3] = ["containers", "initContainers", "ephemeralContainers"];
 
 pub(super) fn fill(object: &mut Value) {
-    let kind = object["kind"].as_str().unwrap_or_default().to_string();
+    let kind = object["kind"].string();
     if kind.ends_with("WebhookConfiguration") {
         put_all(object, OF_WEBHOOKS.lines());
     }
@@ -168,7 +168,7 @@ pub(super) fn fill(object: &mut Value) {
         }
         "StatefulSet" => {
             let strategy = &mut object["spec"]["updateStrategy"];
-            let is_bare = strategy["type"].as_str().unwrap_or_default().is_empty();
+            let is_bare = strategy["type"].text().is_empty();
             put(strategy, "type", &"RollingUpdate".into());
             if is_bare || !strategy["rollingUpdate"].is_null() {
                 rolling(strategy, &json!({ "partition": 0, "maxUnavailable": 1 }));
@@ -190,7 +190,7 @@ pub(super) fn fill(object: &mut Value) {
         "RoleBinding" | "ClusterRoleBinding" => {
             let subjects = object.get_mut("subjects").and_then(Value::as_array_mut);
             for subject in subjects.into_iter().flatten() {
-                if ["User", "Group"].contains(&subject["kind"].as_str().unwrap_or_default()) {
+                if ["User", "Group"].contains(&subject["kind"].text()) {
                     put(subject, "apiGroup", &"rbac.authorization.k8s.io".into());
                 }
             }
@@ -284,7 +284,7 @@ fn pod_spec(spec: &mut Value) {
             volume["emptyDir"] = json!({});
         }
         if let Some(image) = volume.get_mut("image") {
-            let policy = pull_policy(image["reference"].as_str().unwrap_or_default());
+            let policy = pull_policy(image["reference"].text());
             put(image, "pullPolicy", &policy.into());
         }
     }
@@ -321,7 +321,7 @@ fn pod(spec: &mut Value) {
         let limits = container.get("resources").and_then(|own| own.get("limits")).cloned();
         if let Some(limits) = limits {
             put(&mut container["resources"], "requests", &json!({}));
-            lend(&mut container["resources"]["requests"], &limits);
+            fill_missing(&mut container["resources"]["requests"], &limits);
         }
         let ports = container.get_mut("ports").and_then(Value::as_array_mut);
         for port in ports.into_iter().flatten().filter(|_| is_on_host) {
@@ -332,7 +332,7 @@ fn pod(spec: &mut Value) {
 }
 
 /// Copies the fields of `from` that are missing in `fields`.
-fn lend(fields: &mut Value, from: &Value) {
+fn fill_missing(fields: &mut Value, from: &Value) {
     for (name, value) in from.as_object().into_iter().flatten() {
         if let Some(fields) = fields.as_object_mut() {
             fields.entry(name.clone()).or_insert_with(|| value.clone());
@@ -352,7 +352,7 @@ fn service(object: &mut Value) {
     } else if let Some(fields) = spec.as_object_mut() {
         fields.remove("sessionAffinityConfig");
     }
-    let kind = spec["type"].as_str().unwrap_or_default().to_string();
+    let kind = spec["type"].string();
     let is_outside = ["NodePort", "LoadBalancer"].contains(&kind.as_str());
     if is_outside || (kind == "ClusterIP" && !is_unset(spec.get("externalIPs"))) {
         put(spec, "externalTrafficPolicy", &"Cluster".into());
@@ -370,9 +370,9 @@ fn limits(limits: &mut Value) {
     for limit in own.filter(|limit| limit.get("type") == Some(&"Container".into())) {
         let mut default = limit.get("default").cloned().unwrap_or_else(|| Map::new().into());
         let mut request = limit.get("defaultRequest").cloned().unwrap_or_else(|| Map::new().into());
-        lend(&mut default, limit.get("max").unwrap_or(&Value::Null));
-        lend(&mut request, &default);
-        lend(&mut request, limit.get("min").unwrap_or(&Value::Null));
+        fill_missing(&mut default, limit.get("max").unwrap_or(&Value::Null));
+        fill_missing(&mut request, &default);
+        fill_missing(&mut request, limit.get("min").unwrap_or(&Value::Null));
         for (name, map) in [("default", default), ("defaultRequest", request)] {
             if map.as_object().is_some_and(|map| !map.is_empty()) {
                 limit[name] = map;

@@ -10,7 +10,7 @@ mod pods;
 mod services;
 mod templates;
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use proto::etcdserverpb::RangeRequest;
 use serde_json::json;
 
@@ -20,7 +20,7 @@ pub(crate) use services::{RANGE, write_taken_ports};
 use crate::answer::{Cause, Outcome};
 use crate::etcd::prefix_end;
 use crate::meta;
-use crate::objects::Place;
+use crate::objects::ObjectRef;
 use crate::serve::Server;
 use crate::storage::Stored;
 
@@ -61,7 +61,7 @@ pub(crate) fn fill(object: &mut Value) {
         && let Some(texts) = object["stringData"].as_object().cloned()
     {
         for (name, text) in texts {
-            let bytes = text.as_str().unwrap_or_default().as_bytes();
+            let bytes = text.text().as_bytes();
             object["data"][name] = proto::base64::encode_padded(bytes).into();
         }
         object.as_object_mut().map(|fields| fields.remove("stringData"));
@@ -70,8 +70,8 @@ pub(crate) fn fill(object: &mut Value) {
 }
 
 /// Runs admission and sets the initial values of a new object. May reject it.
-pub(crate) async fn admit(place: &Place<'_>, object: &mut Value) -> Outcome<()> {
-    let kind = object["kind"].as_str().unwrap_or_default().to_string();
+pub(crate) async fn admit(place: &ObjectRef<'_>, object: &mut Value) -> Outcome<()> {
+    let kind = object["kind"].string();
     if !has_generation(&kind) {
         meta::of(object).remove("generation");
     }
@@ -116,8 +116,12 @@ pub(crate) async fn admit(place: &Place<'_>, object: &mut Value) -> Outcome<()> 
 }
 
 /// Prepares an update: carries over retained fields and advances counters.
-pub(crate) fn revise(place: &Place<'_>, before: &Value, object: &mut Value) -> Result<(), Cause> {
-    match object["kind"].as_str().unwrap_or_default() {
+pub(crate) fn revise(
+    place: &ObjectRef<'_>,
+    before: &Value,
+    object: &mut Value,
+) -> Result<(), Cause> {
+    match object["kind"].text() {
         "Service" => services::revise(place, before, object),
         "DaemonSet" => {
             let count = &before["metadata"]["annotations"][TEMPLATE_GENERATION];
@@ -141,14 +145,14 @@ pub(crate) fn revise(place: &Place<'_>, before: &Value, object: &mut Value) -> R
 }
 
 /// Updates allocations after an object has changed.
-pub(crate) async fn changed(place: &Place<'_>, before: &Value, object: &Value) {
+pub(crate) async fn changed(place: &ObjectRef<'_>, before: &Value, object: &Value) {
     if object["kind"] == "Service" {
         services::changed(place, before, object).await;
     }
 }
 
 /// Releases the allocations of a deleted object.
-pub(crate) async fn end(place: &Place<'_>, object: &Value) {
+pub(crate) async fn end(place: &ObjectRef<'_>, object: &Value) {
     if object["kind"] == "Service" {
         services::end(place, object).await;
     }
@@ -180,7 +184,7 @@ fn select_own(job: &mut Value) {
 async fn default_class(server: &Server) -> Outcome<Option<Value>> {
     let classes = all(server, "storage.k8s.io", "storageclasses").await?;
     let is_default = |class: &&Value| {
-        let annotations = &class["metadata"]["annotations"];
+        let annotations = class.annotations();
         annotations["storageclass.kubernetes.io/is-default-class"] == "true"
     };
     let newest = |class: &&Value| class["metadata"]["creationTimestamp"].as_str().map(String::from);
@@ -197,7 +201,7 @@ async fn known(
     name: &str,
 ) -> Outcome<Option<Value>> {
     let Some(resource) = server.registry.get(group, "v1", plural) else { return Ok(None) };
-    let place = Place { server, resource: &resource, namespace, name, subresource: "" };
+    let place = ObjectRef { server, resource: &resource, namespace, name, subresource: "" };
     let cached = resource.cache.get(&place.key());
     if let Some(object) = cached.and_then(|stored| stored.object.clone().ok()) {
         return Ok(Some(object));
@@ -219,7 +223,7 @@ async fn all(server: &Server, group: &str, plural: &str) -> Outcome<Vec<Value>> 
     };
     let answer = server.etcd.range(&range).await.map_err(|error| error.told())?;
     let objects =
-        answer.kvs.iter().map(|kv| Stored::of(server.etcd.vault(), kv, resource.form).object);
+        answer.kvs.iter().map(|kv| Stored::of(server.etcd.encryption(), kv, resource.form).object);
     Ok(objects.filter_map(Result::ok).collect())
 }
 

@@ -1,7 +1,7 @@
 //! Creating objects.
 
-use apimachinery::Value;
 use apimachinery::status::Status;
+use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
 use crate::answer::{Outcome, bad_request, internal};
@@ -15,14 +15,14 @@ use super::*;
 /// `missingNamespaceWait`.
 const MISSING_NAMESPACE_US: u64 = 50_000;
 
-impl Place<'_> {
+impl ObjectRef<'_> {
     pub(crate) async fn create(
         &self,
         request: &Request,
         body: Value,
     ) -> Outcome<(Value, Vec<String>)> {
         let (mut object, warnings) = self.read(request, body)?;
-        if !object["metadata"]["resourceVersion"].as_str().unwrap_or_default().is_empty() {
+        if !object.meta_text("resourceVersion").is_empty() {
             return Err(bad_request("resourceVersion should not be set on objects to be created"));
         }
         self.check_namespace().await?;
@@ -40,7 +40,7 @@ impl Place<'_> {
     pub(super) async fn check_namespace(&self) -> Outcome<()> {
         let all = self.server.registry.get("", "v1", "namespaces");
         let (Some(resource), Some(name)) = (all, self.namespace) else { return Ok(()) };
-        let place = Place {
+        let place = ObjectRef {
             server: self.server,
             resource: &resource,
             namespace: None,

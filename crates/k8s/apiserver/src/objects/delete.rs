@@ -1,7 +1,7 @@
 //! Deleting objects, including graceful deletion and finalizers.
 
-use apimachinery::Value;
 use apimachinery::status::Status;
+use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
 use crate::answer::Outcome;
@@ -13,11 +13,11 @@ use super::*;
 /// Namespaces that a cluster cannot do without.
 const IMMORTAL: [&str; 3] = ["default", "kube-public", "kube-system"];
 
-impl Place<'_> {
+impl ObjectRef<'_> {
     /// The eviction that `kubectl drain` requests. PodDisruptionBudgets are not checked.
     pub(crate) async fn evict(&self, request: &Request) -> Outcome<Value> {
         let options = DeleteOptions::of_eviction(request, self.name)?;
-        Place { subresource: "", ..*self }.delete(&options).await?;
+        ObjectRef { subresource: "", ..*self }.delete(&options).await?;
         Ok(Status::new(201, "", "").to_json())
     }
 
@@ -62,7 +62,7 @@ impl Place<'_> {
         let left = std::cell::Cell::new(false);
         let object = self.change(is_dry, |before| {
             for (field, name) in [("uid", "UID"), ("resourceVersion", "ResourceVersion")] {
-                let (wanted, is) = (&options["preconditions"][field], meta::text(before, field));
+                let (wanted, is) = (&options["preconditions"][field], before.meta_text(field));
                 if let Some(wanted) = wanted.as_str().filter(|wanted| *wanted != is) {
                     return Err(named.conflict(
                         self.name,

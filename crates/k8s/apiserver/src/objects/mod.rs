@@ -11,8 +11,8 @@ mod update;
 
 use std::rc::Rc;
 
-use apimachinery::Value;
 use apimachinery::status::Status;
+use apimachinery::{ResourceExt, Value};
 
 use crate::answer::{Cause, Outcome, internal};
 use crate::fields::Manager;
@@ -30,7 +30,7 @@ const OF_PATCHES: &str = "the body of the request was in an unknown format - acc
     application/json-patch+json, application/merge-patch+json, application/apply-patch+yaml";
 
 /// One object that a request is about.
-pub(crate) struct Place<'s> {
+pub(crate) struct ObjectRef<'s> {
     pub(crate) server: &'s Server,
     pub(crate) resource: &'s Resource,
     pub(crate) namespace: Option<&'s str>,
@@ -45,7 +45,7 @@ pub(crate) enum Next {
     Delete,
 }
 
-impl Place<'_> {
+impl ObjectRef<'_> {
     pub(crate) fn key(&self) -> String {
         self.server.prefix.clone() + &self.short_key()
     }
@@ -158,7 +158,7 @@ impl Place<'_> {
                 (Written::Changed(there), _) => {
                     is_sure = true;
                     known = there.map(|kv| {
-                        Rc::new(Stored::of(server.etcd.vault(), &kv, self.resource.form))
+                        Rc::new(Stored::of(server.etcd.encryption(), &kv, self.resource.form))
                     });
                     if known.is_none() {
                         return Err(self.resource.named.not_found(self.name));
@@ -173,7 +173,7 @@ impl Place<'_> {
 /// The content type of a server-side apply.
 const APPLY: &str = "application/apply-patch+yaml";
 
-pub(crate) fn nothing_there() -> Status {
+pub(crate) fn resource_not_found() -> Status {
     Status::new(404, "NotFound", "the server could not find the requested resource")
 }
 
@@ -182,8 +182,7 @@ fn new_finalizers(before: &Value, new: &Value) -> Option<Cause> {
     if before["metadata"]["deletionTimestamp"].is_null() {
         return None;
     }
-    let of =
-        |object: &Value| object["metadata"]["finalizers"].as_array().cloned().unwrap_or_default();
+    let of = |object: &Value| object["metadata"]["finalizers"].items().to_vec();
     let before = of(before);
     let new: Vec<String> =
         of(new).iter().filter(|it| !before.contains(it)).map(ToString::to_string).collect();
@@ -198,7 +197,7 @@ fn new_finalizers(before: &Value, new: &Value) -> Option<Cause> {
 
 /// The name of a new object, which may be left to the server.
 pub(crate) fn name_of(server: &Rc<Server>, object: &Value) -> String {
-    let (name, begins) = (meta::text(object, "name"), meta::text(object, "generateName"));
+    let (name, begins) = (object.name(), object.meta_text("generateName"));
     if name.is_empty() && !begins.is_empty() {
         return format!("{begins}{}", meta::ending(&server.kernel));
     }

@@ -1,7 +1,7 @@
 //! `PUT` and `PATCH`, server-side apply among them.
 
 use apimachinery::status::Status;
-use apimachinery::{Value, patch, strategic};
+use apimachinery::{ResourceExt, Value, patch, strategic};
 use serde_json::json;
 
 use crate::answer::{Cause, Outcome, bad_request};
@@ -11,7 +11,7 @@ use crate::{built_in, endings, meta};
 
 use super::*;
 
-impl Place<'_> {
+impl ObjectRef<'_> {
     /// Validates an update from `before` to `new`, and decides whether to store or delete the
     /// object.
     pub(super) fn merged(
@@ -21,7 +21,7 @@ impl Place<'_> {
         mut new: Value,
     ) -> Outcome<Next> {
         let named = &self.resource.named;
-        let text = |object: &Value, field: &str| meta::text(object, field).to_string();
+        let text = |object: &Value, field: &str| object.meta_text(field).to_string();
         let revision = text(&new, "resourceVersion");
         if revision.is_empty() && self.resource.is_definition() && self.subresource.is_empty() {
             let cause = Cause::invalid(
@@ -57,7 +57,7 @@ impl Place<'_> {
                 None => fields.remove(kept),
             };
         }
-        self.keep_halves(before, &mut new);
+        self.split_spec_and_status(before, &mut new);
         // An apply has already updated the managed fields.
         if request.header("Content-Type") != APPLY {
             fields::update(before, &mut new, &self.manager(request));
@@ -76,7 +76,7 @@ impl Place<'_> {
 
     /// An object update keeps the old status, and a status update keeps the rest. A spec change
     /// increments the generation.
-    pub(super) fn keep_halves(&self, before: &Value, new: &mut Value) {
+    pub(super) fn split_spec_and_status(&self, before: &Value, new: &mut Value) {
         if self.subresource == "status" {
             let mut kept = before.clone();
             kept["status"] = new["status"].take();
@@ -106,7 +106,7 @@ impl Place<'_> {
         if !before["metadata"]["generation"].is_null()
             && (differs(before, new) || differs(new, before))
         {
-            let generation = before["metadata"]["generation"].as_i64().unwrap_or(0);
+            let generation = before["metadata"]["generation"].int();
             meta::of(new).insert("generation".into(), (generation + 1).into());
         }
     }

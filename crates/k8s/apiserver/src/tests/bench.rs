@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use actor::{HostInput, HostOptions, HostOutput};
-use apimachinery::Value;
 use apimachinery::resources::{builtin, of_kind};
+use apimachinery::{ResourceExt, Value};
 use bytes::Bytes;
 use machine::Machine;
 use posix::{Kernel, LocalFuture, NotStarted, Process, Programs};
@@ -24,7 +24,7 @@ use proto::{Profile, http};
 use crate::answer::Outcome;
 use crate::etcd::{Client, Etcd, Settings};
 use crate::log::Log;
-use crate::objects::{DeleteOptions, Place};
+use crate::objects::{DeleteOptions, ObjectRef};
 use crate::registry::Resource;
 use crate::request::Request;
 use crate::serve::Server;
@@ -80,7 +80,7 @@ impl Bench {
         let client = Client::new(machine.kernel(), &urls, &Rc::default(), Log::default());
         let etcd = Etcd::new(machine.kernel(), client, Settings::default());
         let server = {
-            let signer = crate::tokens::Signer::of_chance(&*machine.kernel(), "");
+            let signer = crate::tokens::Signer::with_random_key(&*machine.kernel(), "");
             Server::new(machine.kernel(), etcd, "/registry".into(), signer)
         };
         let resources = builtin().iter().filter(|it| it.group != "events.k8s.io");
@@ -230,12 +230,10 @@ impl Bench {
     ) -> Outcome<Value> {
         let server = self.server.clone();
         let work = async move {
-            let text = |value: &Value| value.as_str().unwrap_or_default().to_string();
-            let of = of_kind(&text(&object["apiVersion"]), &text(&object["kind"])).unwrap();
+            let of = of_kind(object["apiVersion"].text(), object["kind"].text()).unwrap();
             let resource = server.registry.get(&of.group, &of.version, &of.plural).unwrap();
-            let (name, namespace) =
-                (text(&object["metadata"]["name"]), text(&object["metadata"]["namespace"]));
-            let place = Place {
+            let (name, namespace) = (object.name().to_string(), object.namespace().to_string());
+            let place = ObjectRef {
                 server: &server,
                 resource: &resource,
                 namespace: of.namespaced.then_some(namespace.as_str()),

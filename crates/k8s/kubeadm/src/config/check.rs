@@ -2,9 +2,10 @@
 
 use core::net::IpAddr;
 
-use apimachinery::Value;
+use apimachinery::net::parse_cidr;
+use apimachinery::{ResourceExt, Value};
 
-use super::{Config, text};
+use super::Config;
 use crate::copy_certs;
 use crate::failure::Outcome;
 
@@ -43,16 +44,9 @@ fn is_subdomain(name: &str) -> bool {
     name.split('.').all(fits)
 }
 
-/// Parses a CIDR into address and prefix length.
-fn network(text: &str) -> Option<(IpAddr, u32)> {
-    let (address, bits) = text.split_once('/')?;
-    let (address, bits): (IpAddr, u32) = (address.parse().ok()?, bits.parse().ok()?);
-    (bits <= if address.is_ipv4() { 32 } else { 128 }).then_some((address, bits))
-}
-
 /// The address at this index in a subnet.
 pub(super) fn address_in(subnet: &str, number: u32) -> Option<String> {
-    Some(match network(subnet)? {
+    Some(match parse_cidr(subnet)? {
         (IpAddr::V4(address), bits) => {
             let mask = u32::MAX.checked_shl(32 - bits).unwrap_or(0);
             core::net::Ipv4Addr::from((u32::from(address) & mask).checked_add(number)?).to_string()
@@ -100,7 +94,7 @@ impl Faults {
 
     /// Validates the certificate key, if one is set.
     pub(crate) fn certificate_key(&mut self, field: &str, key: &Value) {
-        let key = text(key);
+        let key = key.string();
         if let Some(why) = copy_certs::fault(&key).filter(|_| !key.is_empty()) {
             self.invalid(field, &key, why);
         }
@@ -115,7 +109,7 @@ impl Faults {
     }
 
     fn subnet(&mut self, field: &str, subnet: &str, least: u128) -> Option<(IpAddr, u32)> {
-        let Some((address, bits)) = network(subnet) else {
+        let Some((address, bits)) = parse_cidr(subnet) else {
             self.invalid(field, subnet, "couldn't parse subnet");
             return None;
         };
@@ -188,7 +182,7 @@ impl Config {
         if !data_dir.starts_with('/') {
             faults.invalid("etcd.local.dataDir", &data_dir, "path is not absolute");
         }
-        let algorithm = text(&self.cluster["encryptionAlgorithm"]);
+        let algorithm = self.cluster["encryptionAlgorithm"].string();
         if !ALGORITHMS.contains(&algorithm.as_str()) {
             let why = format!(
                 "Invalid encryption algorithm \"{algorithm}\". Must be one of [{}]",

@@ -9,6 +9,8 @@ mod static_pods;
 
 use std::rc::Rc;
 
+use apimachinery::ResourceExt;
+
 use crate::api::Client;
 use crate::config::{Config, VERSION};
 use crate::context::{ADMIN, Context, KUBERNETES, MANIFESTS};
@@ -94,7 +96,7 @@ async fn client(context: &Context, usual: &str) -> Outcome<Client> {
     }
     let what = format!("couldn't create a Kubernetes client from file \"{file}\"");
     let client = Client::of_file(context, file).while_doing(&what)?;
-    Ok(client.telling_if(context, is_dry))
+    Ok(client.dry_run_if(context, is_dry))
 }
 
 async fn dry_folder(context: &Context) -> Outcome<String> {
@@ -142,18 +144,18 @@ async fn health(context: &Context, client: &Client) -> Outcome {
     let label = "node-role.kubernetes.io/control-plane";
     let nodes = client.get("/api/v1/nodes").await;
     let nodes = nodes.while_doing(&format!("could not list nodes labeled with \"{label}\""))?;
-    let all = nodes["items"].as_array().into_iter().flatten();
+    let all = nodes["items"].items().iter();
     let is_ready = |node: &apimachinery::Value| {
-        let mut conditions = node["status"]["conditions"].as_array().into_iter().flatten();
+        let mut conditions = node["status"]["conditions"].items().iter();
         conditions.any(|it| it["type"] == "Ready" && it["status"] == "True")
     };
-    let tired: Vec<&str> = all
+    let not_ready: Vec<&str> = all
         .filter(|node| !node["metadata"]["labels"][label].is_null() && !is_ready(node))
-        .map(|node| client_go::meta(node, "name"))
+        .map(|node| node.name())
         .collect();
-    if !tired.is_empty() {
+    if !not_ready.is_empty() {
         let text =
-            format!("there are NotReady control-planes in the cluster: [{}]", tired.join(" "));
+            format!("there are NotReady control-planes in the cluster: [{}]", not_ready.join(" "));
         checks.error("ControlPlaneNodesReady", &text).await?;
     }
     let missing: Vec<String> = CONTROL_PLANE

@@ -1,7 +1,7 @@
 //! API discovery (`/api`, `/apis` and each version's resources), and the mapping from command-line
 //! arguments to resources, after `restmapper` and cli-runtime's `mappingFor`.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
 use super::cache::Cache;
@@ -55,7 +55,7 @@ impl Discovery {
             Ok(groups) => groups,
         };
         if let Some(core) = core {
-            let versions = core["versions"].as_array().into_iter().flatten();
+            let versions = core["versions"].items().iter();
             let versions: Vec<Value> = versions
                 .map(|version| json!({"groupVersion": version, "version": version}))
                 .collect();
@@ -75,7 +75,7 @@ impl Discovery {
             };
             Box::pin(client.object(Request::get(client.timed(&path))))
         });
-        let answers = together(asked.collect()).await;
+        let answers = join_all(asked.collect()).await;
         for ((group, version), answer) in versions.iter().zip(answers) {
             // Like kubectl, skip a version that is listed but not served.
             let Ok(list) = answer else { continue };
@@ -97,7 +97,7 @@ impl Discovery {
     }
 
     fn add(&mut self, group: &str, version: &str, list: &Value) {
-        let rows = list["resources"].as_array().into_iter().flatten();
+        let rows = list["resources"].items().iter();
         self.resources.extend(rows.map(|row| Resource::read(group, version, row)));
     }
 
@@ -161,19 +161,19 @@ fn file_of(group: &str, version: &str) -> String {
 
 fn read_groups(list: &Value) -> Vec<Group> {
     let read = |group: &Value| {
-        let listed = group["versions"].as_array().into_iter().flatten();
+        let listed = group["versions"].items().iter();
         let versions = listed.filter_map(|version| version["version"].as_str());
         let versions: Vec<String> = versions.map(Into::into).collect();
         let preferred = group["preferredVersion"]["version"].as_str();
         let preferred = preferred.or(versions.first().map(String::as_str)).unwrap_or_default();
-        let (name, preferred) = (group["name"].as_str().unwrap_or_default(), preferred.into());
+        let (name, preferred) = (group["name"].text(), preferred.into());
         Group { name: name.into(), versions, preferred }
     };
-    list["groups"].as_array().into_iter().flatten().map(read).collect()
+    list["groups"].items().iter().map(read).collect()
 }
 
 /// Awaits several futures concurrently.
-pub(crate) async fn together<T>(mut waiting: Vec<posix::LocalFuture<'_, T>>) -> Vec<T> {
+pub(crate) async fn join_all<T>(mut waiting: Vec<posix::LocalFuture<'_, T>>) -> Vec<T> {
     use std::task::Poll;
     let mut ready: Vec<Option<T>> = waiting.iter().map(|_| None).collect();
     std::future::poll_fn(|cx| {

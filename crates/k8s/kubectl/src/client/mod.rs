@@ -12,14 +12,14 @@ mod trace;
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use apimachinery::Value;
 use apimachinery::status::Status;
+use apimachinery::{ResourceExt, Value};
 use posix::Stream;
 use proto::http::{Header, Response};
 
 pub(crate) use crate::failure::Failure;
 pub(crate) use connection::{Connection, Lines, Request};
-pub(crate) use discovery::{Discovery, together};
+pub(crate) use discovery::{Discovery, join_all};
 pub(crate) use resource::Resource;
 
 use cache::Cache;
@@ -63,7 +63,7 @@ impl Client {
 
     /// Opens a streamed response without checking its status.
     pub(crate) async fn open(&self, request: &Request) -> Outcome<(Response, Box<dyn Stream>)> {
-        self.connection.converse(request).await
+        self.connection.open_stream(request).await
     }
 
     /// The number of warnings that the server has sent.
@@ -78,7 +78,7 @@ impl Client {
 
     /// The body of a successful response.
     pub(crate) async fn body(&self, request: Request) -> Outcome<Vec<u8>> {
-        if request.lacks_name() {
+        if request.has_empty_name() {
             return Err("resource name may not be empty".into());
         }
         let response = self.connection.call(&request).await?;
@@ -111,12 +111,12 @@ impl Client {
     }
 
     /// Upgrades the request to a WebSocket that carries a container's streams.
-    pub(crate) async fn converse(&self, request: Request) -> Outcome<Box<dyn Stream>> {
+    pub(crate) async fn open_stream(&self, request: Request) -> Outcome<Box<dyn Stream>> {
         let request = request
             .header(Header::new("Connection", "Upgrade"))
             .header(Header::new("Upgrade", "websocket"))
             .header(Header::new("Sec-Websocket-Protocol", "v5.channel.k8s.io"));
-        match self.connection.converse(&request).await? {
+        match self.connection.open_stream(&request).await? {
             (head, stream) if head.status == 101 => Ok(stream),
             (head, _) => Err(refusal(&request, &head)),
         }
@@ -187,7 +187,7 @@ impl Client {
         context: &Context,
         object: &Value,
     ) -> Outcome<Option<Resource>> {
-        let text = |name: &str| object[name].as_str().unwrap_or_default();
+        let text = |name: &str| object[name].text();
         let (api_version, kind) = (text("apiVersion"), text("kind"));
         self.look_up(context, |discovery| discovery.of(api_version, kind).cloned()).await
     }
@@ -272,6 +272,7 @@ pub(crate) fn query(pairs: &[(&str, &str)]) -> String {
     }
 }
 
+/// Escapes a query component like `url.QueryEscape`.
 pub(crate) fn escaped(text: &str) -> String {
     let mut escaped = String::new();
     for byte in text.bytes() {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use apimachinery::{Value, patch};
+use apimachinery::{ResourceExt, Value, patch};
 
 use super::write::{Patch, Writer};
 use crate::context::{Context, DryRun};
@@ -48,7 +48,7 @@ async fn run(context: &Context, marks: &Marks) -> Outcome {
     context.namespace()?;
     check(context, &resources, &changes, marks, writer.dry_run)?;
     let is_local = flags.bool("local");
-    let rules = Rules { kind_is_enough: flags.bool("all"), ..Rules::default() };
+    let rules = Rules { allows_bare_kind: flags.bool("all"), ..Rules::default() };
     let found = match is_local {
         true => find_local(context).await?,
         false => find_words(context, &resources, rules, true).await?,
@@ -185,7 +185,7 @@ fn listed(target: &Target, marks: &Marks, is_single: bool) -> String {
     }
     let there = target.object["metadata"][marks.field].as_object().into_iter().flatten();
     for (name, value) in there {
-        text.push_str(&format!("{indent}{name}={}\n", value.as_str().unwrap_or_default()));
+        text.push_str(&format!("{indent}{name}={}\n", value.text()));
     }
     text
 }

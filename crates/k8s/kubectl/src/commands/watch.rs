@@ -1,6 +1,6 @@
 //! `kubectl get --watch`: prints the current objects, then their changes until interrupted.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
 use super::get::is_table;
@@ -11,7 +11,7 @@ use crate::output::Printer;
 use crate::output::table::{self, Options, table};
 use crate::requested::{Requested, Rules, pages, requested};
 
-const RULES: Rules = Rules { kind_is_enough: true, one_kind: true, validates: false };
+const RULES: Rules = Rules { allows_bare_kind: true, one_kind: true, validates: false };
 
 /// Prints events as table rows or in the `-o` format.
 enum Output {
@@ -106,7 +106,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
     let mut is_known = name.is_some();
     while let Some(line) = lines.next().await {
         let Ok(mut event) = serde_json::from_slice::<Value>(&line) else { continue };
-        let kind = event["type"].as_str().unwrap_or_default().to_string();
+        let kind = event["type"].string();
         if kind == "BOOKMARK" || std::mem::take(&mut is_known) {
             continue;
         }

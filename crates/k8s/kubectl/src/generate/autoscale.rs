@@ -1,11 +1,11 @@
 //! `kubectl autoscale`: generates a HorizontalPodAutoscaler (`autoscaling/v2`) for an existing
 //! object.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use golang::pflag::{Kind, Spec};
 use serde_json::json;
 
-use super::Asked;
+use super::GeneratorArgs;
 use super::object::{metadata, set_unless_empty};
 use crate::quantity::Quantity;
 
@@ -20,7 +20,7 @@ pub(crate) const FLAGS: &[Spec] = &[
 ];
 
 /// Validates the flags before the target is fetched.
-pub(crate) fn check(asked: &Asked<'_>) -> Result<(), String> {
+pub(crate) fn check(asked: &GeneratorArgs<'_>) -> Result<(), String> {
     let [min, max] = ["min", "max"].map(|flag| asked.flags.int(flag));
     if max < 1 {
         return Err(format!("--max=MAXPODS is required and must be at least 1, max: {max}"));
@@ -40,12 +40,11 @@ pub(crate) fn check(asked: &Asked<'_>) -> Result<(), String> {
 pub(crate) fn autoscaler(
     target: &Value,
     resource: &str,
-    asked: &Asked<'_>,
+    asked: &GeneratorArgs<'_>,
 ) -> Result<Value, String> {
     const SCALABLE: [&str; 4] =
         ["Deployment", "ReplicaSet", "ReplicationController", "StatefulSet"];
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_string();
-    let (version, kind) = (text(&target["apiVersion"]), text(&target["kind"]));
+    let (version, kind) = (target["apiVersion"].string(), target["kind"].string());
     if !SCALABLE.contains(&&kind[..]) {
         // In this message a core group version has a leading slash.
         let version = if version.contains('/') { version } else { format!("/{version}") };
@@ -54,7 +53,7 @@ pub(crate) fn autoscaler(
              Resource={resource} in discovery information"
         ));
     }
-    let target_name = text(&target["metadata"]["name"]);
+    let target_name = target.name().to_string();
     let name = match asked.flags.text("name") {
         "" => &target_name,
         name => name,
@@ -75,7 +74,7 @@ pub(crate) fn autoscaler(
     }))
 }
 
-fn metrics(asked: &Asked<'_>) -> Result<Vec<Value>, String> {
+fn metrics(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     let mut metrics = Vec::new();
     let mut add = |name: &str, target: Value| {
         metrics.push(json!({"resource": {"name": name, "target": target}, "type": "Resource"}));

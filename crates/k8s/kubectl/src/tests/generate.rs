@@ -1,11 +1,11 @@
 //! Manifests that `create` and `run` print without a server.
 
-use apimachinery::Value;
+use apimachinery::{ResourceExt, Value};
 use golang::pflag::FlagSet;
 
 use super::{Files, compare, recordings, words};
 use crate::flags as groups;
-use crate::generate::{Asked, Disk, GENERATORS, Generator, RUN};
+use crate::generate::{Disk, GENERATORS, Generator, GeneratorArgs, RUN};
 
 impl Disk for Files {
     fn read(&self, path: &str) -> Result<Vec<u8>, String> {
@@ -60,7 +60,7 @@ fn run(mut line: &[String]) -> (Result<Vec<Value>, String>, FlagSet) {
     };
     let files = files();
     let namespace = flags.text("namespace");
-    let asked = Asked {
+    let asked = GeneratorArgs {
         words: &words,
         dashed,
         flags: &flags,
@@ -91,10 +91,7 @@ fn check(path: &str) {
                 recorded.output.clone()
             }
             (Ok(objects), "name") if objects[0]["kind"] == "ConfigMap" => {
-                format!(
-                    "configmap/{}\n",
-                    objects[0]["metadata"]["name"].as_str().unwrap_or_default()
-                )
+                format!("configmap/{}\n", objects[0].name())
             }
             _ => continue,
         };

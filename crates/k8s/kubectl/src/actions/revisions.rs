@@ -3,10 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use apimachinery::{Value, kinds, strategic};
+use apimachinery::{ResourceExt, Value, kinds, strategic};
 
+use crate::client::escaped;
 use crate::context::Context;
-use crate::describe::{Describer, escaped, is_controlled_by, selector};
+use crate::describe::{Describer, is_controlled_by, selector};
 use crate::failure::{Failure, Outcome};
 use crate::requested::Target;
 
@@ -23,7 +24,7 @@ pub(super) struct Revision {
 }
 
 fn cause(object: &Value) -> String {
-    object["metadata"]["annotations"][CAUSE].as_str().unwrap_or_default().into()
+    object.annotations()[CAUSE].text().into()
 }
 
 /// An object's revisions, by revision number.
@@ -64,7 +65,7 @@ pub(super) async fn revisions(
                     Some(kind) => strategic::apply(kind, object, &patch)?,
                     None => object.clone(),
                 };
-                let revision = one["revision"].as_i64().unwrap_or_default();
+                let revision = one["revision"].int();
                 let one = Revision { object: then, cause: cause(one), patch: Some(patch) };
                 found.insert(revision, one);
             }

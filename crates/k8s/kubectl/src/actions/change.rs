@@ -1,6 +1,6 @@
 //! Finds and patches objects for `rollout`, `set` and the node commands (`set.CalculatePatches`).
 
-use apimachinery::{Value, kinds, strategic};
+use apimachinery::{ResourceExt, Value, kinds, strategic};
 use proto::http::Header;
 
 use crate::client::{Request, query};
@@ -21,8 +21,8 @@ pub(super) async fn find(context: &Context, words: &[String]) -> Outcome<Vec<Tar
         }
         find_local(context).await?
     } else {
-        let kind_is_enough = context.path.starts_with("kubectl rollout ");
-        find_words(context, words, Rules { kind_is_enough, ..Rules::default() }, true).await?
+        let allows_bare_kind = context.path.starts_with("kubectl rollout ");
+        find_words(context, words, Rules { allows_bare_kind, ..Rules::default() }, true).await?
     };
     all(found.failures)?;
     Ok(found.targets)
@@ -106,7 +106,7 @@ pub(super) async fn edit(
 
 /// The pod spec of a pod or workload.
 pub(super) fn pod_spec(object: &mut Value) -> Result<&mut Value, Failure> {
-    let path: &[&str] = match object["kind"].as_str().unwrap_or_default() {
+    let path: &[&str] = match object["kind"].text() {
         "Pod" => &["spec"],
         "CronJob" => &["spec", "jobTemplate", "spec", "template", "spec"],
         "Deployment"

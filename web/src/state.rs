@@ -1,12 +1,12 @@
 //! The page's state and its reducer. Pure, no DOM.
 
+mod messages;
+
 use crate::cheats::Cheats;
-use crate::console::{Console, spoken};
+use crate::console::Console;
 use crate::desks::Desks;
 use crate::drill::Drilling;
-use crate::facts;
 use crate::keyspace::{KeysEvent, Keyspace};
-use crate::language::{fill, present};
 use crate::lesson::Learning;
 use crate::line::History;
 use crate::panes::{Pane, Tab};
@@ -15,7 +15,7 @@ use crate::settings::Settings;
 use crate::tape::Tape;
 use crate::telling::{Telling, TellingEvent};
 use draw::texts;
-use frame::{After, Completion, Frame, FromLab, LookRange, Measurement, PROFILE_OF_TODAY, Speed};
+use frame::{Completion, Frame, FromLab, LookRange, Measurement, PROFILE_OF_TODAY, Speed};
 use std::rc::Rc;
 
 /// Everything that components read. Cloning is cheap: the parts are shared.
@@ -263,7 +263,7 @@ impl State {
     /// The one way in which the state changes.
     pub(crate) fn reduce(&mut self, event: Event) {
         match event {
-            Event::FromLab(message) => self.hear(message),
+            Event::FromLab(message) => self.receive(message),
             Event::Sent { call, host, line } => {
                 let prompt = self.prompt(&host);
                 self.remember(call, &line);
@@ -344,92 +344,6 @@ impl State {
         }
     }
 
-    fn hear(&mut self, message: FromLab) {
-        match message {
-            FromLab::Ready => self.ready = true,
-            FromLab::Frame(frame) => self.take(*frame),
-            FromLab::Acted { call, result } => {
-                let (text, code) = match result {
-                    Ok(text) => (text, 0),
-                    Err(text) => (format!("lab: {text}"), 1),
-                };
-                if !text.is_empty() {
-                    self.console_of(call).output(call, &format!("{}\n", text.trim_end()));
-                }
-                self.end(call, code, None);
-            }
-            FromLab::Output { call, text, .. } => {
-                self.console_of(call).output(call, &text);
-            }
-            FromLab::Done { call, code, after, .. } => {
-                // Do not replay a scene's setup commands.
-                if self.ready {
-                    self.telling.hear(&after, &self.frame);
-                }
-                self.end(call, code, Some(after));
-            }
-            FromLab::Fatal(text) => self.fatal = Some(text),
-            FromLab::Unfinished { call } => {
-                self.console_of(call).unfinished(call);
-                self.sure(call);
-            }
-            FromLab::Taken { call, by } => {
-                self.console_of(call).taken(call, by);
-                self.unsure.retain(|(of, _)| *of != call);
-            }
-            FromLab::Edit { edit, path, text, .. } => {
-                Rc::make_mut(&mut self.edits).push(Editing { edit, path, text });
-            }
-            FromLab::Hint { call, text } => self.console_of(call).hint(call, &text),
-            FromLab::Completed { call, completion } => {
-                self.completed = Some(Rc::new((call, completion)));
-            }
-            FromLab::Looked { call, looked } => {
-                let keyspace = Rc::make_mut(&mut self.keyspace);
-                keyspace.hear(call, looked.as_deref(), &self.frame);
-            }
-            // Answers to the page API alone.
-            FromLab::TraceHash { .. }
-            | FromLab::Measured { .. }
-            | FromLab::Workers { .. }
-            | FromLab::Profile { .. }
-            | FromLab::Drill { .. }
-            | FromLab::Judged { .. }
-            // Responses for the second module.
-            | FromLab::Kubernetes { .. } => {}
-        }
-    }
-
-    fn end(&mut self, call: u64, code: i32, after: Option<After>) {
-        let teaches = self.settings.teacher;
-        let console = self.console_of(call);
-        console.done(call, code, after);
-        if let Some(block) = console.block(call) {
-            let mut said = spoken(block);
-            if teaches && !block.hints.is_empty() {
-                said = fill("{0} Teacher: {1}", &[&said, &block.hints.join(" ")]);
-            }
-            self.said = said;
-        }
-        self.sure(call);
-    }
-
-    /// Adds a line to the history, or defers that if a running command may read it as input.
-    fn remember(&mut self, call: u64, line: &str) {
-        if self.console.running() == 0 || self.console.is_continuing() {
-            Rc::make_mut(&mut self.history).push(line);
-        } else {
-            self.unsure.push((call, line.to_owned()));
-        }
-    }
-
-    fn sure(&mut self, call: u64) {
-        if let Some(at) = self.unsure.iter().position(|(of, _)| *of == call) {
-            let (_, line) = self.unsure.remove(at);
-            Rc::make_mut(&mut self.history).push(&line);
-        }
-    }
-
     /// Whether completion is enabled in the settings and allowed by the URL.
     pub(crate) fn completes(&self) -> bool {
         self.settings.completion && self.params.completion
@@ -438,40 +352,6 @@ impl State {
     /// A dialog is open, and owns the keys.
     pub(crate) fn is_modal(&self) -> bool {
         self.dialog != Dialog::None || !self.edits.is_empty()
-    }
-
-    fn take(&mut self, frame: Frame) {
-        let news = if self.started {
-            draw::words::news(&self.frame, &frame, &present())
-        } else {
-            vec![fill("The cluster runs.", &[])]
-        };
-        let step = !news.is_empty() || self.is_step(&frame);
-        if !news.is_empty() {
-            self.news = news.join(" ");
-        }
-        let mut tape = (*self.tape).clone();
-        if tape.take(&frame) {
-            self.tape = Rc::new(tape);
-        }
-        if !frame.members.iter().any(|m| Some(&m.name) == self.selected.as_ref()) {
-            self.selected = None;
-        }
-        self.frame = Rc::new(frame);
-        self.find_desk();
-        self.telling.see(&self.frame);
-        self.started = true;
-        if step {
-            self.shown = Rc::clone(&self.frame);
-            facts::learn(&mut self.facts, &self.shown);
-        }
-    }
-
-    /// With reduced motion the diagram updates only twice a second, when paused, and for
-    /// announcements.
-    fn is_step(&self, frame: &Frame) -> bool {
-        let passed_us = frame.time_us.abs_diff(self.shown.time_us);
-        !self.reduced_motion || frame.held || passed_us >= frame.rate_us / 2
     }
 
     /// Whether a scene's setup commands are still running.

@@ -226,7 +226,7 @@ const FOUND_BY: [(&str, u64); 27] = [
     ("purged-too-early", 20),
     ("backend-without-leases", 1),
     ("backend-without-compaction", 1),
-    ("rot-not-looked-for", 16),
+    ("rot-not-looked-for", 89),
     ("full-disk-not-noticed", 15),
     ("read-without-quorum", 62),
     ("boastful-candidate", 2),

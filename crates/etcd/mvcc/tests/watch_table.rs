@@ -261,7 +261,7 @@ fn event(event: &Event) -> Value {
 
 #[test]
 fn watches_match_etcds_test_cases() {
-    let Some(lines) = table("watch_ops.jsonl") else { return };
+    let Some(lines) = table("etcd-mvcc/watch_ops.jsonl") else { return };
     let cases = cases(&lines);
     for case in &cases {
         let steps = case["steps"].as_array().expect("steps");

@@ -38,7 +38,7 @@ fn main() {
     println!("cargo::rerun-if-env-changed={CHECKOUT_VARIABLE}");
     let folder = |name: &str| PathBuf::from(std::env::var_os(name).expect("cargo sets it"));
     let (out, manifest) = (folder("OUT_DIR"), folder("CARGO_MANIFEST_DIR"));
-    let root = manifest.ancestors().nth(3).expect("crates/native/cli lies in the checkout");
+    let root = manifest.ancestors().nth(3).expect("crates/native/cli is in the checkout");
     let is_cargos_own = is_cargos_own(&manifest);
     if let Err(why) = check_target_dir(root, &out.join("checkout"), is_cargos_own) {
         println!("cargo::error={why}");

@@ -11,10 +11,11 @@
 //!
 //! Left out: Ed25519 and other curves (such certificates parse, but verifying their signatures or
 //! loading their keys is an explicit error), digests older than SHA-256, other RSA paddings, name
-//! constraints (a critical one is an unhandled extension), revocation, encrypted keys, and
+//! constraints (a critical one is an unhandled extension), encrypted keys, and
 //! encryption of the connection.
 
 mod certificate;
+mod crl;
 mod der;
 mod digest;
 mod error;
@@ -35,6 +36,7 @@ mod time;
 mod verify;
 
 pub use certificate::{Certificate, decimal};
+pub use crl::revoked_serials;
 pub use digest::{Algorithm, Digest};
 pub use error::Error;
 pub use issue::{Issuer, Subject, Template, Usage, issue};

@@ -53,7 +53,7 @@ impl WatchHub {
     }
 
     /// Sends one batch to the longest-waiting watchers and requeues those that are still behind.
-    fn round(&mut self, store: &Store) {
+    pub(super) fn round(&mut self, store: &Store) {
         let count = self.unsynced.len().min(self.options.round_watchers.max(1));
         let mut chosen: Vec<WatcherId> = self.unsynced.drain(..count).collect();
         chosen.retain(|who| !self.is_compacted(store, *who));

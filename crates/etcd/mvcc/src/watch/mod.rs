@@ -10,10 +10,10 @@
 //! and catches up on ticks ([`WatchHub::sync`]), every 100 ms as in etcd. After a snapshot from the
 //! leader, the hub notices the gap in revisions and makes all watchers catch up.
 //!
-//! Left out: slow consumers. etcd buffers 128 responses per stream and marks a watcher as a victim
-//! when the buffer is full, but the simulated network has no back-pressure. The caller checks read
-//! permission and the require-leader option.
+//! A watcher whose client reads too slowly is *blocked* ([`WatchHub::block`]), like etcd's victims.
+//! The caller checks read permission and the require-leader option.
 
+mod blocked;
 mod catch_up;
 mod fragment;
 mod group;
@@ -86,6 +86,8 @@ struct Stream {
     interval: Micros,
     /// How many intervals have passed since it was opened.
     ticks: u64,
+    /// Its client has not read the earlier responses yet.
+    is_blocked: bool,
 }
 
 /// One watcher.
@@ -115,6 +117,8 @@ struct Watcher {
 enum State {
     Synced,
     Unsynced,
+    /// Unsynced, but it does not catch up until its stream is unblocked.
+    Blocked,
     /// Cancelled by a compaction. As in etcd its id stays taken until the client cancels it too
     /// (clientv3 does), and until then the stream's progress requests get no answer.
     Compacted,
@@ -166,7 +170,7 @@ impl WatchHub {
     /// picks up to 10 % of the interval at random, once per stream).
     pub fn open(&mut self, stream: StreamId, jitter_us: u64, now: Micros) {
         let interval = self.options.progress_interval_us.saturating_add(jitter_us).max(1);
-        let fresh = Stream { next_id: 0, opened: now, interval, ticks: 0 };
+        let fresh = Stream { next_id: 0, opened: now, interval, ticks: 0, is_blocked: false };
         self.streams.entry(stream).or_insert(fresh);
     }
 
@@ -226,7 +230,10 @@ impl WatchHub {
 
     /// How many of them are catching up (etcd's metric calls them slow).
     pub fn unsynced_count(&self) -> usize {
-        self.unsynced.len()
+        self.watchers
+            .values()
+            .filter(|it| matches!(it.state, State::Unsynced | State::Blocked))
+            .count()
     }
 
     /// How many streams are open.
@@ -268,8 +275,10 @@ impl WatchHub {
         Some(*next - 1)
     }
 
-    fn insert(&mut self, who: WatcherId, watcher: Watcher) {
-        if watcher.state == State::Synced {
+    fn insert(&mut self, who: WatcherId, mut watcher: Watcher) {
+        if self.streams.get(&who.0).is_some_and(|stream| stream.is_blocked) {
+            watcher.state = State::Blocked;
+        } else if watcher.state == State::Synced {
             self.synced.insert(&watcher.key, &watcher.range_end, who);
         } else {
             self.unsynced.push_back(who);
@@ -283,7 +292,7 @@ impl WatchHub {
         match watcher.state {
             State::Synced => self.synced.remove(&watcher.key, &watcher.range_end, who),
             State::Unsynced => self.unsynced.retain(|other| *other != who),
-            State::Compacted => {}
+            State::Blocked | State::Compacted => {}
         }
         true
     }

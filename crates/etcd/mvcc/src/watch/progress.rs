@@ -28,7 +28,7 @@ impl Watcher {
             start: self.first_rev,
             reached: match self.state {
                 State::Synced => synced_rev,
-                State::Unsynced | State::Compacted => self.min_rev.saturating_sub(1),
+                _ => self.min_rev.saturating_sub(1),
             },
             cancelled_by: None,
         }

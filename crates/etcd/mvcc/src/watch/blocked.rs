@@ -1,0 +1,39 @@
+//! Backpressure from slow readers, after the victims of `watchable_store.go`.
+//!
+//! A blocked stream's watchers only remember their position, so they cost no memory however long the
+//! client waits. A compaction can overtake them, which cancels them once they are unblocked.
+
+use super::{State, StreamId, WatchHub};
+use crate::Store;
+
+impl WatchHub {
+    /// Stops sending events to a stream.
+    pub fn block(&mut self, stream: StreamId) {
+        let Some(open) = self.streams.get_mut(&stream) else { return };
+        open.is_blocked = true;
+        self.unsynced.retain(|who| who.0 != stream);
+        for (who, watcher) in self.watchers.range_mut((stream, i64::MIN)..=(stream, i64::MAX)) {
+            if watcher.state == State::Synced {
+                self.synced.remove(&watcher.key, &watcher.range_end, *who);
+                watcher.min_rev = watcher.min_rev.max(self.rev + 1);
+            }
+            if watcher.state != State::Compacted {
+                watcher.state = State::Blocked;
+            }
+        }
+    }
+
+    /// Lets a stream's watchers catch up, beginning at once.
+    pub fn unblock(&mut self, store: &Store, stream: StreamId) {
+        let Some(open) = self.streams.get_mut(&stream) else { return };
+        open.is_blocked = false;
+        for (who, watcher) in self.watchers.range_mut((stream, i64::MIN)..=(stream, i64::MAX)) {
+            if watcher.state == State::Blocked {
+                watcher.state = State::Unsynced;
+                self.unsynced.push_back(*who);
+            }
+        }
+        self.align(store.rev());
+        self.round(store);
+    }
+}

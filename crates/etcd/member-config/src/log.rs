@@ -1,7 +1,7 @@
 //! The events that a member reports for its log.
 //!
 //! The member supplies only the values. The `etcd` program turns them into the lines of its release,
-//! from `etcd/log/messages.txt` in the crate `tools`, which also names each message's values.
+//! from `log/messages.txt` in the crate `etcdmain`, which also names each message's values.
 
 use serde::{Deserialize, Serialize};
 

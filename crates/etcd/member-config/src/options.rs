@@ -35,6 +35,11 @@ pub struct ServerOptions {
     pub peer_tls: Option<Box<TlsInfo>>,
     /// `--peer-client-cert-auth`.
     pub peer_client_cert_auth: bool,
+    /// The most data that a member holds, in its store or in its raft log. etcd has only its quota,
+    /// but simulated members share one machine's or browser tab's memory.
+    pub data_bytes_max: u64,
+    /// The host sends raft's ticks itself, instead of the member deriving them from its 100 ms tick.
+    pub has_raft_timer: bool,
 }
 
 impl Default for ServerOptions {
@@ -54,6 +59,8 @@ impl Default for ServerOptions {
             host_whitelist: Vec::new(),
             peer_tls: None,
             peer_client_cert_auth: false,
+            data_bytes_max: 256 << 20,
+            has_raft_timer: false,
         }
     }
 }

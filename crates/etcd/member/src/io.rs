@@ -63,6 +63,12 @@ pub enum Input {
     Reload(Box<KeyFiles>),
     /// `lab reseed`: generate the current and all later election timeouts from this seed.
     Reseed { seed: u64 },
+    /// The client of a stream has fallen behind in reading, or has caught up. Its watchers get no
+    /// events in between, and then read them from the history.
+    Backpressure { call: CallId, is_blocked: bool },
+    /// One `--heartbeat-interval` has passed. Only with
+    /// [`ServerOptions::has_raft_timer`](crate::ServerOptions::has_raft_timer).
+    RaftTick,
 }
 
 /// An effect produced by a member.

@@ -25,6 +25,7 @@ mod data_dir;
 pub mod id;
 mod initial;
 mod io;
+pub mod join;
 mod limits;
 mod log;
 mod member;

@@ -63,9 +63,6 @@ pub(crate) const COMMIT_ENTRIES: u64 = 1_000;
 pub(crate) const COMMIT_BYTES_MAX: u64 = 4 << 20;
 /// The size of one message of the Snapshot stream.
 pub(crate) const SNAPSHOT_CHUNK_BYTES: usize = 32 * 1024;
-/// The most data that a member holds, in its store or in its raft log. etcd's quota is 2 GiB, but
-/// here all members share one machine's or browser tab's memory.
-pub(crate) const DATA_BYTES_MAX: u64 = 256 << 20;
 /// An entry of at least this size is written to the WAL as a separate append, so that the
 /// simulated disks can share its bytes instead of copying them.
 pub const SHARED_BYTES_MIN: usize = 16 * 1024;

@@ -14,7 +14,8 @@ pub struct Metadata {
     pub require_leader: bool,
     /// The TLS session that the call travels on; none on a plain connection. See [`tls`](crate::tls).
     pub tls_session: Option<u64>,
-    /// The common name of the client's certificate. Set by the server, never by the client.
+    /// The common name of the client's certificate. Set by the server, never by the client. A host that
+    /// runs real TLS sets it on every secure connection, to an empty name if there is no certificate.
     pub common_name: Option<String>,
     /// The call arrived on a `--listen-metrics-urls` listener. Set by the server.
     pub at_metrics: bool,

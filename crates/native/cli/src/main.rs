@@ -21,6 +21,7 @@ mod session;
 mod sh;
 mod sim;
 mod start_script;
+mod tools;
 mod trace;
 
 use std::ffi::OsString;
@@ -73,6 +74,7 @@ fn command() -> Command {
         .version(env!("CARGO_PKG_VERSION"))
         .subcommands([serve::command(), sh::command(), trace::command(), sim::command()])
         .subcommands([conform::command(), drills::command(), lessons::command(), bench::command()])
+        .subcommands(tools::commands())
         .subcommand(inspect::command())
         .subcommand(page::export::command())
         .subcommands([completions, version, help])
@@ -80,6 +82,9 @@ fn command() -> Command {
 }
 
 fn main() -> ExitCode {
+    if let Some(status) = tools::run(&std::env::args_os().collect::<Vec<_>>()) {
+        return status.into();
+    }
     // The lab reports a member that panics as a crashed member, so Rust's message is off by default.
     std::panic::set_hook(Box::new(|info| {
         if std::env::var_os("ETCD_LAB_PANICS").is_some() {

@@ -25,8 +25,8 @@ pub const LICENCES: [&str; 10] = [
     "Zlib",
 ];
 
-/// Crates that bring C or assembly code, or the system's own libraries.
-pub const BANNED: [&str; 5] = ["aws-lc-rs", "aws-lc-sys", "native-tls", "openssl-sys", "ring"];
+/// Crates that need CMake or the system's own libraries. Real TLS connections use `ring`.
+pub const BANNED: [&str; 4] = ["aws-lc-rs", "aws-lc-sys", "native-tls", "openssl-sys"];
 
 /// Known advisories that are accepted: id, crate, reason.
 pub const ADVISORIES: [(&str, &str, &str); 2] = [
@@ -48,8 +48,9 @@ const CRATES_IO: [&str; 2] =
 /// `-sys` crates that are bindings to the browser and hold no C.
 const BROWSER_SYS: [&str; 2] = ["js-sys", "web-sys"];
 
-/// Crates that parse lesson sources. The page fetches compiled lessons and must not include them.
-const NATIVE_ONLY: [&str; 2] = ["lesson", "toml"];
+/// Crates that the page must not include: it fetches compiled lessons, and has no real sockets and
+/// no C.
+const NATIVE_ONLY: [&str; 6] = ["hyper", "lesson", "ring", "rustls", "tokio", "toml"];
 
 /// Checks the whole dependency graph and the graphs of the wasm modules.
 ///
@@ -221,7 +222,7 @@ mod tests {
         assert_eq!(package("a", Some("MIT"), CRATES_IO[0]), 0);
         assert_eq!(package("a", None, CRATES_IO[0]), 1);
         assert_eq!(package("a", Some("MIT"), "git+https://example.org/a"), 1);
-        assert_eq!(package("ring", Some("MIT"), CRATES_IO[0]), 1);
+        assert_eq!(package("aws-lc-rs", Some("MIT"), CRATES_IO[0]), 1);
         let graph = ["js-sys", "web-sys", "zstd-sys"].map(str::to_owned).into();
         assert_eq!(wasm_findings("lab-wasm", &graph).len(), 1);
         let graph = ["frame", "lesson"].map(str::to_owned).into();

@@ -88,7 +88,7 @@ const FLAGS_ONLY: [&str; 9] = [
 ];
 
 /// Parses a configuration file into flag values.
-pub(super) fn read(release: Release, bytes: &[u8]) -> Result<Values, FlagError> {
+pub(crate) fn read(release: Release, bytes: &[u8]) -> Result<Values, FlagError> {
     let text = String::from_utf8_lossy(bytes);
     let node = parse(text.trim_start_matches('\u{feff}'))
         .map_err(|why| FlagError::Early(format!("error converting YAML to JSON: yaml: {why}")))?;

@@ -10,7 +10,9 @@ use proto::{Profile, Release};
 pub use super::given::FlagError;
 use super::given::Given;
 use super::log::{LogFlags, Note};
+use super::native::NativeFlags;
 use super::options;
+use super::system::Host;
 use super::table::{self, Effect};
 use super::tls::{self, TlsFlags};
 use super::values::{duration_us, parse_integer, urls};
@@ -65,8 +67,9 @@ pub struct EtcdFlags {
     /// Microseconds between watch progress notifications, if set.
     pub watch_progress_notify_us: Option<u64>,
     pub options: ServerOptions,
-    pub(super) log: LogFlags,
-    pub(super) notes: Vec<Note>,
+    pub native: NativeFlags,
+    pub(crate) log: LogFlags,
+    pub(crate) notes: Vec<Note>,
 }
 
 /// The combination of `--auto-compaction-mode` and `--auto-compaction-retention`.
@@ -103,17 +106,17 @@ impl EtcdFlags {
         env: &BTreeMap<String, String>,
         read: &dyn Fn(&str) -> Result<Vec<u8>, String>,
     ) -> Result<EtcdFlags, FlagError> {
-        EtcdFlags::parse_for(profile.release(), words, env, read)
+        EtcdFlags::parse_for((profile.release(), Host::Simulated), words, env, read)
     }
 
     /// The same for a particular patch, which may have more flags than its profile.
-    pub(super) fn parse_for(
-        release: Release,
+    pub(crate) fn parse_for(
+        (release, host): (Release, Host),
         words: &[String],
         env: &BTreeMap<String, String>,
         read: &dyn Fn(&str) -> Result<Vec<u8>, String>,
     ) -> Result<EtcdFlags, FlagError> {
-        let (given, profile) = (Given::read(release, words, env, read)?, release.profile);
+        let (given, profile) = (Given::read((release, host), words, env, read)?, release.profile);
         let log = LogFlags::read(profile, &given)?;
         check(release, &given)?;
         Ok(collect(profile, given, log))
@@ -172,6 +175,7 @@ fn collect(profile: Profile, given: Given, log: LogFlags) -> EtcdFlags {
             .and_then(|us| u64::try_from(us).ok())
             .filter(|us| *us > 0),
         options: options::collect(profile, &given),
+        native: NativeFlags::read(&given),
         log,
         name,
         notes: given.notes,

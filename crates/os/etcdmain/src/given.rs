@@ -6,10 +6,11 @@ use std::collections::BTreeMap;
 
 use proto::{Profile, Release};
 
-use super::config_file;
 use super::log::Note;
+use super::system::Host;
 use super::table::{self, Effect};
 use super::values::{Kind, duration_us, parse_bool};
+use super::{config_file, native};
 
 /// Why the arguments do not start a member.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,24 +37,25 @@ pub enum FlagError {
 
 /// Values by the names of their flags.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Given {
+pub(crate) struct Given {
     values: BTreeMap<String, String>,
     /// Messages to log about the flags.
-    pub(super) notes: Vec<Note>,
+    pub(crate) notes: Vec<Note>,
     /// The values are from a configuration file.
-    pub(super) is_from_file: bool,
+    pub(crate) is_from_file: bool,
+    pub(crate) host: Host,
 }
 
 impl Given {
     /// Reads `etcd`'s arguments, then the environment or the configuration file. `read` loads a
     /// file.
-    pub(super) fn read(
-        release: Release,
+    pub(crate) fn read(
+        (release, host): (Release, Host),
         words: &[String],
         env: &BTreeMap<String, String>,
         read: &dyn Fn(&str) -> Result<Vec<u8>, String>,
     ) -> Result<Given, FlagError> {
-        let (mut given, profile) = (Given::default(), release.profile);
+        let (mut given, profile) = (Given { host, ..Given::default() }, release.profile);
         given.add_words(release, words)?;
         if given.is_on("version") {
             return Err(FlagError::Version);
@@ -162,7 +164,7 @@ impl Given {
     }
 
     /// The flags in use that have this effect. A value that asks for the default does not count.
-    pub(super) fn with_effect(&self, release: Release, effect: Effect) -> Vec<String> {
+    pub(crate) fn with_effect(&self, release: Release, effect: Effect) -> Vec<String> {
         let v2 = if release.profile >= Profile::V3_6 { "write-only" } else { "not-yet" };
         let asks = |(name, value): &(&String, &String)| {
             table::find(release, name).is_some_and(|flag| {
@@ -173,7 +175,8 @@ impl Given {
                     Kind::V2Deprecation => value.is_empty() || *value == v2,
                     _ => ["", "off"].contains(&value.as_str()),
                 };
-                flag.effect == effect && !is_default
+                let is_obeyed = self.host == Host::Native && native::FLAGS.contains(&flag.name);
+                flag.effect == effect && !is_default && !is_obeyed
             })
         };
         self.values.iter().filter(asks).map(|(name, _)| format!("--{name}")).collect()
@@ -184,36 +187,38 @@ impl Given {
         let mut names = self.with_effect(release, Effect::Absent);
         let listeners = self.values.iter().filter(|(name, _)| name.starts_with("listen-"));
         let urls = listeners.flat_map(|(_, urls)| urls.split(','));
-        names.extend(urls.filter(|url| url.starts_with("unix")).map(String::from));
+        if self.host == Host::Simulated {
+            names.extend(urls.filter(|url| url.starts_with("unix")).map(String::from));
+        }
         if !names.is_empty() {
             self.notes.push(Note::Absent(names));
         }
     }
 
     /// The value of a flag under its own name or its older `experimental-` name.
-    pub(super) fn graduated(&self, name: &str) -> Option<&str> {
+    pub(crate) fn graduated(&self, name: &str) -> Option<&str> {
         self.text(name).or_else(|| self.text(&format!("experimental-{name}")))
     }
 
     /// The items of a comma-separated value.
-    pub(super) fn list(&self, name: &str) -> Vec<String> {
+    pub(crate) fn list(&self, name: &str) -> Vec<String> {
         let items = self.text(name).unwrap_or_default().split(',').filter(|item| !item.is_empty());
         items.map(String::from).collect()
     }
 
-    pub(super) fn has(&self, name: &str) -> bool {
+    pub(crate) fn has(&self, name: &str) -> bool {
         self.values.contains_key(name)
     }
 
-    pub(super) fn is_on(&self, name: &str) -> bool {
+    pub(crate) fn is_on(&self, name: &str) -> bool {
         self.bool(name, false)
     }
 
-    pub(super) fn bool(&self, name: &str, default: bool) -> bool {
+    pub(crate) fn bool(&self, name: &str, default: bool) -> bool {
         self.values.get(name).and_then(|text| parse_bool(text)).unwrap_or(default)
     }
 
-    pub(super) fn text(&self, name: &str) -> Option<&str> {
+    pub(crate) fn text(&self, name: &str) -> Option<&str> {
         self.values.get(name).map(String::as_str)
     }
 }

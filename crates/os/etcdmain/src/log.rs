@@ -5,6 +5,7 @@
 //! `etcdmain/etcd.go`, `embed/etcd.go` and `pkg/flags/flag.go`. This file has the lines of the start
 //! and the exit, `events` and `peers` those of a running member, and `flags` the settings.
 
+mod directory;
 mod events;
 mod flags;
 mod peers;
@@ -14,17 +15,18 @@ use std::cell::RefCell;
 use golang::quote::log_string as json_string;
 use golang::time::{capnslog, iso8601_ms, iso8601_us, seconds};
 use golang::zap::{Fields, console_line, json_line};
-use posix::{Exit, Fd, Kind, Process};
+use posix::Exit;
 use proto::Profile;
 
 use super::EtcdFlags;
-use crate::go_files::go_error;
+use crate::system::{LogOutput, System};
 
-pub(super) use flags::LogFlags;
+pub use directory::{PurgeFailure, Unusable};
+pub(crate) use flags::LogFlags;
 
 /// A message to log before the member starts.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Note {
+pub(crate) enum Note {
     /// An obsolete flag from early etcd.
     Ignored(String),
     Used {
@@ -43,16 +45,17 @@ pub(super) enum Note {
 
 /// Where in etcd a fatal error comes up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Place {
+pub enum Place {
     Start,
     Listener,
 }
 
-pub(super) struct Log<'p> {
-    process: &'p Process,
+/// The log of one process.
+pub struct Log<'p> {
+    system: &'p dyn System,
     flags: LogFlags,
     /// The open `--log-outputs`.
-    outputs: Vec<Fd>,
+    outputs: Vec<Box<dyn LogOutput>>,
     /// The path of the database.
     db: String,
     /// The member's id and its cluster's, once it has started.
@@ -60,59 +63,54 @@ pub(super) struct Log<'p> {
 }
 
 /// The stack trace that zap adds to fatal messages.
-pub(super) const TRACE: &str = "go.etcd.io/etcd/server/v3/etcdmain.Main";
+pub(crate) const TRACE: &str = "go.etcd.io/etcd/server/v3/etcdmain.Main";
 
 impl<'p> Log<'p> {
     /// The log before the flags have configured it.
-    pub(super) fn of(process: &'p Process) -> Self {
-        let (flags, outputs) = (LogFlags::new(process.kernel.profile()), process.io.get(2));
-        let outputs = outputs.into_iter().collect();
-        Log { process, flags, outputs, db: String::new(), ids: RefCell::default() }
+    pub(crate) fn of(system: &'p dyn System) -> Self {
+        let flags = LogFlags::new(system.release().profile);
+        let outputs = system.standard_log(true).into_iter().collect();
+        Log { system, flags, outputs, db: String::new(), ids: RefCell::default() }
     }
 
     /// Opens the outputs that the flags name. The error is zap's.
-    pub(super) fn open(process: &'p Process, flags: &EtcdFlags) -> Result<Self, String> {
+    pub(crate) fn open(system: &'p dyn System, flags: &EtcdFlags) -> Result<Self, String> {
         let open = |name: &String| match name.as_str() {
-            "stdout" | "/dev/stdout" => Ok(process.io.get(1)),
+            "stdout" | "/dev/stdout" => Ok(system.standard_log(false)),
             // A service's standard error is the journal.
-            "default" | "stderr" | "/dev/stderr" | "systemd/journal" => Ok(process.io.get(2)),
-            path => match process.files().create(&process.path(path), process.user) {
-                Ok(Kind::File(file)) => Ok(Some(Fd::file(&process.kernel, file, true))),
-                Ok(_) => Ok(None),
-                Err(error) => Err(format!("open sink {path:?}: open {path}: {}", go_error(error))),
-            },
+            "default" | "stderr" | "/dev/stderr" | "systemd/journal" => {
+                Ok(system.standard_log(true))
+            }
+            path => system
+                .open_log(path)
+                .map_err(|error| format!("open sink {path:?}: open {path}: {error}")),
         };
-        let outputs: Vec<Option<Fd>> =
-            flags.log.outputs.iter().map(open).collect::<Result<_, _>>()?;
+        let outputs: Vec<_> = flags.log.outputs.iter().map(open).collect::<Result<_, _>>()?;
         Ok(Log {
             flags: flags.log.clone(),
             outputs: outputs.into_iter().flatten().collect(),
             db: format!("{}/member/snap/db", flags.data_dir.trim_end_matches('/')),
-            ..Log::of(process)
+            ..Log::of(system)
         })
     }
 
-    /// A full disk loses the line, and a closed pipe ends the program.
     async fn write(&self, line: String) -> Result<(), Exit> {
         for output in &self.outputs {
-            if let Err(error @ posix::WriteError::BrokenPipe) = output.write(line.as_bytes()).await
-            {
-                return Err(error.into());
-            }
+            output.write(&line).await?;
         }
         Ok(())
     }
 
     fn profile(&self) -> Profile {
-        self.process.kernel.profile()
+        self.system.release().profile
     }
 
-    pub(super) fn is_old(&self) -> bool {
+    pub(crate) fn is_old(&self) -> bool {
         !self.flags.is_zap
     }
 
     /// The line number in 3.5, 3.6 and 3.7.
-    pub(super) fn line(&self, [v3_5, v3_6, v3_7]: [u32; 3]) -> u32 {
+    pub(crate) fn line(&self, [v3_5, v3_6, v3_7]: [u32; 3]) -> u32 {
         match self.profile() {
             Profile::V3_3 | Profile::V3_4 | Profile::V3_5 => v3_5,
             Profile::V3_6 => v3_6,
@@ -120,17 +118,17 @@ impl<'p> Log<'p> {
         }
     }
 
-    pub(super) async fn old(&self, level: char, package: &str, text: &str) -> Result<(), Exit> {
+    pub(crate) async fn old(&self, level: char, package: &str, text: &str) -> Result<(), Exit> {
         if !self.flags.shows_old(level, package) {
             return Ok(());
         }
-        let time = capnslog(self.process.kernel.wall_us());
+        let time = capnslog(self.system.wall_us());
         self.write(format!("{time} {level} | {package}: {text}\n")).await
     }
 
     /// Logs a zap line. `early` means before etcd has set up its logger, so that the log flags do
     /// not apply and 3.5 prints the time as a number.
-    pub(super) async fn zap(
+    pub(crate) async fn zap(
         &self,
         (level, early): (&str, bool),
         caller: &str,
@@ -139,7 +137,7 @@ impl<'p> Log<'p> {
     ) -> Result<(), Exit> {
         if early {
             let line = json_line(level, &self.zap_time(true), ("", caller), text, fields);
-            return self.process.err(line).await;
+            return self.system.print(true, line).await;
         }
         self.zap_named(level, ("", caller), text, fields).await
     }
@@ -156,7 +154,7 @@ impl<'p> Log<'p> {
         }
         let line = if self.flags.is_console {
             let caller = format!("{logger}\t{caller}");
-            console_line(self.process.kernel.wall_us(), level, caller.trim_start(), text, fields)
+            console_line(self.system.wall_us(), level, caller.trim_start(), text, fields)
         } else {
             json_line(level, &self.zap_time(false), (logger, caller), text, fields)
         };
@@ -164,7 +162,7 @@ impl<'p> Log<'p> {
     }
 
     fn zap_time(&self, early: bool) -> String {
-        let wall_us = self.process.kernel.wall_us();
+        let wall_us = self.system.wall_us();
         match self.profile() {
             Profile::V3_5 if early => seconds(wall_us),
             Profile::V3_4 | Profile::V3_5 => json_string(&iso8601_ms(wall_us)),
@@ -173,21 +171,23 @@ impl<'p> Log<'p> {
     }
 
     /// Prints the deprecation warning that 3.4 starts with.
-    pub(super) async fn greet(&self) -> Result<(), Exit> {
+    pub(crate) async fn greet(&self) -> Result<(), Exit> {
         if self.profile() != Profile::V3_4 || !self.is_old() {
             return Ok(());
         }
         let text =
             "[WARNING] Deprecated '--logger=capnslog' flag is set; use '--logger=zap' flag instead";
-        self.process.err(format!("{text}\n")).await
+        self.system.print(true, format!("{text}\n")).await
     }
 
-    pub(super) async fn note(&self, note: &Note) -> Result<(), Exit> {
+    pub(crate) async fn note(&self, note: &Note) -> Result<(), Exit> {
         let flags = format!("flags/flag.go:{}", self.line([93, 94, 94]));
         match note {
             // This is the lab's own line, so no log setting hides it.
             Note::Absent(names) => {
-                self.process.err(format!("etcd: {}: not in this lab\n", names.join(" "))).await
+                self.system
+                    .print(true, format!("etcd: {}: not in this lab\n", names.join(" ")))
+                    .await
             }
             Note::ConfigFile(path) if self.is_old() => {
                 let text = format!(
@@ -239,7 +239,7 @@ impl<'p> Log<'p> {
     }
 
     /// Logs an invalid configuration.
-    pub(super) async fn unfit(&self, text: &str, early: bool) -> Result<(), Exit> {
+    pub(crate) async fn unfit(&self, text: &str, early: bool) -> Result<(), Exit> {
         if self.is_old() {
             let text = format!("error verifying flags, {text}. See 'etcd --help'.");
             return self.old('E', "etcdmain", &text).await;
@@ -250,7 +250,7 @@ impl<'p> Log<'p> {
     }
 
     /// Logs that `--advertise-client-urls` is missing, with a hint.
-    pub(super) async fn unadvertised(&self) -> Result<(), Exit> {
+    pub(crate) async fn unadvertised(&self) -> Result<(), Exit> {
         let text =
             "--advertise-client-urls is required when --listen-client-urls is set explicitly";
         self.unfit(text, false).await?;
@@ -265,7 +265,7 @@ impl<'p> Log<'p> {
     }
 
     /// Logs that both a flag and its environment variable are set.
-    pub(super) async fn shadowed(&self, variable: &str) -> Result<(), Exit> {
+    pub(crate) async fn shadowed(&self, variable: &str) -> Result<(), Exit> {
         let why = "is shadowed by corresponding command-line flag (either unset environment variable or \
                    disable flag)";
         if self.is_old() {
@@ -281,8 +281,8 @@ impl<'p> Log<'p> {
     }
 
     /// Logs the release and the main settings.
-    pub(super) async fn version(&self, flags: &EtcdFlags) -> Result<(), Exit> {
-        let version = self.process.kernel.release().to_string();
+    pub(crate) async fn version(&self, flags: &EtcdFlags) -> Result<(), Exit> {
+        let version = self.system.release().to_string();
         if self.is_old() {
             return self.old('I', "etcdmain", &format!("etcd Version: {version}")).await;
         }
@@ -301,7 +301,7 @@ impl<'p> Log<'p> {
     }
 
     /// Logs the error that stopped the member or kept it from starting.
-    pub(super) async fn fatal(&self, place: Place, text: &str) -> Result<(), Exit> {
+    pub async fn fatal(&self, place: Place, text: &str) -> Result<(), Exit> {
         if let Some((_, version)) = text.split_once("determined cluster version: ") {
             return self.too_old(text, version.trim_end_matches([')', '.'])).await;
         }
@@ -339,12 +339,12 @@ impl<'p> Log<'p> {
             let fields = [("error", json_string(error)), ("stacktrace", json_string(TRACE))];
             self.zap(("panic", false), &place, message, &fields).await?;
         }
-        self.process.err(format!("panic: {message}\n")).await?;
+        self.system.print(true, format!("panic: {message}\n")).await?;
         Err(Exit(2))
     }
 
     /// Logs a bootstrap failure. 3.5 omits its warning unless the data directory is new.
-    pub(super) async fn bootstrap_failed(&self, text: &str, is_new: bool) -> Result<(), Exit> {
+    pub async fn bootstrap_failed(&self, text: &str, is_new: bool) -> Result<(), Exit> {
         let fields = [("error", json_string(text)), ("stacktrace", json_string(TRACE))];
         // Warnings have no trace.
         let count = if self.profile() == Profile::V3_5 { 1 } else { 2 };
@@ -364,7 +364,7 @@ impl<'p> Log<'p> {
         if self.is_old() {
             return self.old('C', "etcdserver/membership", text).await;
         }
-        let release = self.process.kernel.release();
+        let release = self.system.release();
         let (level, own) = match self.profile() {
             Profile::V3_5 => ("fatal", release.to_string()),
             _ => ("panic", format!("{}.0", release.profile.minor_version())),
@@ -383,7 +383,7 @@ impl<'p> Log<'p> {
     }
 
     /// Logs that another process holds the database lock.
-    pub(super) async fn locked(&self, db: &str) -> Result<(), Exit> {
+    pub async fn locked(&self, db: &str) -> Result<(), Exit> {
         if self.is_old() {
             let text = format!(
                 "another etcd process is using {db:?} and holds the file lock, or loading backend file is taking >10 seconds"
@@ -398,12 +398,7 @@ impl<'p> Log<'p> {
     }
 
     /// Logs that the member is ready to serve clients.
-    pub(super) async fn ready(
-        &self,
-        flags: &EtcdFlags,
-        id: u64,
-        cluster_id: u64,
-    ) -> Result<(), Exit> {
+    pub async fn ready(&self, flags: &EtcdFlags, id: u64, cluster_id: u64) -> Result<(), Exit> {
         let (name, advertised) = (&flags.name, &flags.advertise_client_urls);
         let place = |line: u32| format!("embed/serve.go:{line}");
         let attributes = format!("{{Name:{name} ClientURLs:[{}]}}", advertised.join(" "));
@@ -468,7 +463,7 @@ impl<'p> Log<'p> {
     }
 
     /// Logs that the member was removed from the cluster.
-    pub(super) async fn removed(&self) -> Result<(), Exit> {
+    pub async fn removed(&self) -> Result<(), Exit> {
         let why = "the member has been permanently removed from the cluster";
         let hint = "data-dir used by this member must be removed";
         if self.is_old() {
@@ -483,7 +478,7 @@ impl<'p> Log<'p> {
     }
 
     /// Logs the beginning or the end of a graceful shutdown.
-    pub(super) async fn closing(&self, flags: &EtcdFlags, is_done: bool) -> Result<(), Exit> {
+    pub async fn closing(&self, flags: &EtcdFlags, is_done: bool) -> Result<(), Exit> {
         if self.is_old() {
             return Ok(());
         }

@@ -11,9 +11,9 @@ use super::table;
 use super::values::{duration_us, gates, parse_integer};
 
 /// An alpha feature gate and the flag that it replaces.
-pub(super) type Feature = (&'static str, &'static str);
+pub(crate) type Feature = (&'static str, &'static str);
 
-pub(super) const LEASE_CHECKPOINT: Feature =
+pub(crate) const LEASE_CHECKPOINT: Feature =
     ("LeaseCheckpoint", "experimental-enable-lease-checkpoint");
 const CHECKPOINT_PERSIST: Feature =
     ("LeaseCheckpointPersist", "experimental-enable-lease-checkpoint-persist");
@@ -28,13 +28,13 @@ fn gate(profile: Profile, given: &Given, wanted: &str) -> Option<bool> {
     gates.into_iter().rfind(|(name, _)| *name == wanted).map(|(_, on)| on)
 }
 
-pub(super) fn is_enabled(profile: Profile, given: &Given, (name, flag): Feature) -> bool {
+pub(crate) fn is_enabled(profile: Profile, given: &Given, (name, flag): Feature) -> bool {
     let all = gate(profile, given, "AllAlpha").unwrap_or(false);
     gate(profile, given, name).unwrap_or_else(|| given.bool(flag, all))
 }
 
 /// Returns etcd's error for flags that contradict each other.
-pub(super) fn check(profile: Profile, given: &Given) -> Result<(), String> {
+pub(crate) fn check(profile: Profile, given: &Given) -> Result<(), String> {
     for feature @ (name, flag) in
         [LEASE_CHECKPOINT, CHECKPOINT_PERSIST, INITIAL_CHECK, COMPACT_CHECK]
     {
@@ -73,7 +73,7 @@ pub(super) fn check(profile: Profile, given: &Given) -> Result<(), String> {
     }
 }
 
-pub(super) fn collect(profile: Profile, given: &Given) -> ServerOptions {
+pub(crate) fn collect(profile: Profile, given: &Given) -> ServerOptions {
     let defaults = ServerOptions::default();
     let duration = |name: &str, default_us: u64| {
         let us = given.graduated(name).and_then(duration_us).and_then(|us| u64::try_from(us).ok());

@@ -8,7 +8,7 @@ use super::values::Kind;
 
 /// How a flag is handled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Effect {
+pub(crate) enum Effect {
     Obeyed,
     /// Accepted, but has no effect in the lab.
     Idle,
@@ -20,16 +20,16 @@ pub(super) enum Effect {
 
 /// A flag.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Flag {
-    pub(super) name: &'static str,
-    pub(super) kind: Kind,
+pub(crate) struct Flag {
+    pub(crate) name: &'static str,
+    pub(crate) kind: Kind,
     /// The minor numbers of the releases that have it.
     releases: &'static str,
-    pub(super) effect: Effect,
+    pub(crate) effect: Effect,
 }
 
 impl Flag {
-    pub(super) fn is_in(&self, release: Release) -> bool {
+    pub(crate) fn is_in(&self, release: Release) -> bool {
         let (_, minor) = release.profile.minor_version().split_at(2);
         let is_backported = |(name, profile, patch): &(&str, Profile, u16)| {
             (*name, *profile) == (self.name, release.profile)
@@ -40,18 +40,18 @@ impl Flag {
 }
 
 /// The flag of that name in a release.
-pub(super) fn find(release: Release, name: &str) -> Option<Flag> {
+pub(crate) fn find(release: Release, name: &str) -> Option<Flag> {
     all().find(|flag| flag.name == name && flag.is_in(release))
 }
 
 /// All flags of all releases.
-pub(super) fn all() -> impl Iterator<Item = Flag> {
+pub(crate) fn all() -> impl Iterator<Item = Flag> {
     let flag = |(name, kind, releases, effect)| Flag { name, kind, releases, effect };
     FLAGS.iter().copied().map(flag)
 }
 
 /// Obsolete flags from early etcd, which all releases accept and ignore.
-pub(super) const IGNORED: [&str; 13] = [
+pub(crate) const IGNORED: [&str; 13] = [
     "cluster-active-size",
     "cluster-remove-delay",
     "cluster-sync-interval",
@@ -248,9 +248,9 @@ const FLAGS: &[(&str, Kind, &str, Effect)] = &[
 mod tests {
     use std::collections::BTreeMap;
 
-    use super::super::log::Note;
-    use super::super::{EtcdFlags, FlagError};
     use super::*;
+    use crate::log::Note;
+    use crate::{EtcdFlags, FlagError};
 
     /// A value of the flag that differs from its default, and the flags that it needs.
     fn sample(flag: Flag) -> (&'static str, &'static str) {
@@ -296,7 +296,7 @@ mod tests {
 
     #[test]
     fn every_flag_has_the_effect_in_the_table_and_the_manual_explains_it() {
-        let manual = include_str!("../../../../../docs/etcd-server.md");
+        let manual = include_str!("../../../../docs/etcd-server.md");
         let section = |title: &str| {
             let (_, rest) = manual.split_once(title).expect("a section");
             rest.split("\n#").next().unwrap_or_default()
@@ -305,9 +305,12 @@ mod tests {
         for release in Profile::ALL.map(Profile::release).into_iter().chain(patched) {
             let parse = |line: &str| {
                 let words: Vec<String> = line.split_whitespace().map(String::from).collect();
-                EtcdFlags::parse_for(release, &words, &BTreeMap::new(), &|_| {
-                    Err("unreadable".into())
-                })
+                EtcdFlags::parse_for(
+                    (release, crate::Host::Simulated),
+                    &words,
+                    &BTreeMap::new(),
+                    &|_| Err("unreadable".into()),
+                )
             };
             for flag in all().filter(|flag| flag.is_in(release)) {
                 let (name, (value, others)) = (flag.name, sample(flag));

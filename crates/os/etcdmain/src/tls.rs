@@ -5,18 +5,19 @@
 //! is not written to disk. Authentication between peers is handled by the cluster
 //! ([`actor::PeerTls`]).
 
-use ::etcdctl::Files;
 use actor::{KeyPaths, PeerTls};
+use etcdctl::Files;
 use golang::quote::log_string as json_string;
 use member::{KeyUse, TlsInfo};
 use pki::{Issuer, KeyPair, PrivateKey, Subject, Usage, issue, pem, pool};
-use posix::{Exit, Process};
+use posix::Exit;
 use proto::Profile;
 use proto::tls::{TLS_1_2, TLS_1_3};
 
 use super::EtcdFlags;
 use super::given::Given;
 use super::log::Log;
+use super::system::System;
 use super::values::{parse_bool, parse_integer};
 
 const YEAR_S: i64 = 365 * 86_400;
@@ -66,7 +67,7 @@ fn version(given: &Given, flag: &str) -> Result<u32, String> {
 }
 
 /// Returns etcd's error for invalid TLS versions.
-pub(super) fn check_versions(given: &Given) -> Result<(), String> {
+pub(crate) fn check_versions(given: &Given) -> Result<(), String> {
     match (version(given, "tls-min-version")?, version(given, "tls-max-version")?) {
         (TLS_1_3, TLS_1_2) => {
             Err("min version (TLS1.3) is greater than max version (TLS1.2)".into())
@@ -89,14 +90,14 @@ fn is_cipher_suite(name: &str) -> bool {
 
 impl TlsFlags {
     /// The flags of the client listener.
-    pub(super) fn of_clients(given: &Given) -> TlsFlags {
+    pub(crate) fn of_clients(given: &Given) -> TlsFlags {
         let allowed_hostname =
             given.text("client-cert-allowed-hostname").unwrap_or_default().into();
         TlsFlags { allowed_hostname, ..TlsFlags::named(given, "") }
     }
 
     /// The flags of the peer listener.
-    pub(super) fn of_peers(given: &Given) -> TlsFlags {
+    pub(crate) fn of_peers(given: &Given) -> TlsFlags {
         let text = |name: &str| given.text(name).unwrap_or_default().to_string();
         let skips = given.graduated("peer-skip-client-san-verification").and_then(parse_bool);
         TlsFlags {
@@ -196,14 +197,14 @@ fn read_pair(files: &dyn Files, cert: &str, key: &str) -> Result<Pair, String> {
 }
 
 /// The certificates and keys that etcd reads again for every handshake.
-pub(super) fn key_paths(process: &Process, flags: &EtcdFlags) -> Vec<KeyPaths> {
+pub(crate) fn key_paths(system: &dyn System, flags: &EtcdFlags) -> Vec<KeyPaths> {
     let (client, peer) = (&flags.client_tls, &flags.peer_tls);
     let pairs = [
         (KeyUse::ClientListener, &client.cert_file, &client.key_file),
         (KeyUse::PeerListener, &peer.cert_file, &peer.key_file),
         (KeyUse::PeerDialer, &peer.client_cert_file, &peer.client_key_file),
     ];
-    let full = |path: &str| process.path(path).into_text();
+    let full = |path: &str| system.absolute(path);
     let given = pairs.into_iter().filter(|(_, cert, _)| !cert.is_empty());
     given
         .map(|(used_for, cert, key)| KeyPaths { used_for, cert: full(cert), key: full(key) })
@@ -211,7 +212,7 @@ pub(super) fn key_paths(process: &Process, flags: &EtcdFlags) -> Vec<KeyPaths> {
 }
 
 /// Logs etcd's warnings for TLS settings on URLs that are not `https`.
-pub(super) async fn warn(log: &Log<'_>, flags: &EtcdFlags) -> Result<(), Exit> {
+pub(crate) async fn warn(log: &Log<'_>, flags: &EtcdFlags) -> Result<(), Exit> {
     let listeners = [
         ("peer", &flags.listen_peer_urls, &flags.peer_tls),
         ("client", &flags.listen_client_urls, &flags.client_tls),
@@ -268,7 +269,7 @@ impl Log<'_> {
 }
 
 /// The client listener's TLS configuration, or its error.
-pub(super) enum Listener {
+pub(crate) enum Listener {
     /// `http`.
     Plain,
     Secure(TlsInfo),
@@ -278,7 +279,7 @@ pub(super) enum Listener {
     Unfit(String),
 }
 
-pub(super) fn listener(process: &Process, files: &dyn Files, flags: &EtcdFlags) -> Listener {
+pub(crate) fn listener(system: &dyn System, files: &dyn Files, flags: &EtcdFlags) -> Listener {
     let tls = &flags.client_tls;
     if let Some(name) = tls.cipher_suites.iter().find(|name| !is_cipher_suite(name)) {
         return Listener::Unbound(format!("unexpected TLS cipher suite {name:?}"));
@@ -300,11 +301,11 @@ pub(super) fn listener(process: &Process, files: &dyn Files, flags: &EtcdFlags) 
     let Some(url) = lists.into_iter().flatten().find(|url| is_secure(url)) else {
         return Listener::Plain;
     };
-    let scheme = if process.kernel.profile() == Profile::V3_3 { "HTTPs" } else { "HTTPS" };
+    let scheme = if system.release().profile == Profile::V3_3 { "HTTPs" } else { "HTTPS" };
     match (tls.is_empty(), tls.auto_tls) {
         (false, _) => tls.load(files).map_or_else(Listener::Unfit, Listener::Secure),
         (true, true) => {
-            Listener::Secure(self_signed(process, flags, tls, &flags.listen_client_urls))
+            Listener::Secure(self_signed(system, flags, tls, &flags.listen_client_urls))
         }
         (true, false) if flags.listen_metrics_urls.contains(url) => Listener::Unbound(
             "client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url"
@@ -333,7 +334,7 @@ fn check_peers(files: &dyn Files, flags: &EtcdFlags) -> Result<(), String> {
 }
 
 /// The TLS configuration for peer connections. Invalid files have already been reported.
-pub(super) fn peers(files: &dyn Files, flags: &EtcdFlags) -> Option<Box<PeerTls>> {
+pub(crate) fn peers(files: &dyn Files, flags: &EtcdFlags) -> Option<Box<PeerTls>> {
     let tls = &flags.peer_tls;
     let listens = flags.listen_peer_urls.iter().any(|url| is_secure(url));
     let loaded = if tls.is_empty() { None } else { tls.load(files).ok() };
@@ -345,17 +346,18 @@ pub(super) fn peers(files: &dyn Files, flags: &EtcdFlags) -> Option<Box<PeerTls>
 }
 
 /// The certificate that the peer listener presents to an HTTP client, if it uses TLS.
-pub(super) fn peer_listener(
-    process: &Process,
+pub(crate) fn peer_listener(
+    system: &dyn System,
     flags: &EtcdFlags,
     peers: Option<&PeerTls>,
 ) -> Option<Box<TlsInfo>> {
-    let own = || self_signed(process, flags, &flags.peer_tls, &flags.listen_peer_urls);
+    let own = || self_signed(system, flags, &flags.peer_tls, &flags.listen_peer_urls);
     peers.filter(|tls| tls.listens).map(|tls| Box::new(tls.files.clone().unwrap_or_else(own)))
 }
 
-pub(super) fn is_secure(url: &str) -> bool {
-    url.starts_with("https://")
+/// Whether a URL asks for TLS.
+pub fn is_secure(url: &str) -> bool {
+    url.starts_with("https://") || url.starts_with("unixs:")
 }
 
 /// Host and port of a URL.
@@ -364,15 +366,15 @@ fn authority(url: &str) -> &str {
 }
 
 /// `transport.SelfCert`: a self-signed certificate, with no client certificate required.
-fn self_signed(process: &Process, flags: &EtcdFlags, tls: &TlsFlags, urls: &[String]) -> TlsInfo {
-    let seed = format!("auto-tls {} {} {}", process.kernel.seed(), flags.name, flags.data_dir);
+fn self_signed(system: &dyn System, flags: &EtcdFlags, tls: &TlsFlags, urls: &[String]) -> TlsInfo {
+    let seed = format!("auto-tls {} {} {}", system.seed(), flags.name, flags.data_dir);
     let key = PrivateKey::from_seed(seed.as_bytes());
     let hosts: Vec<&str> = urls
         .iter()
         .filter_map(|url| authority(url).rsplit_once(':'))
         .map(|(host, _)| host.trim_start_matches('[').trim_end_matches(']'))
         .collect();
-    let now_s = i64::try_from(process.kernel.wall_us() / 1_000_000).unwrap_or(0);
+    let now_s = i64::try_from(system.wall_us() / 1_000_000).unwrap_or(0);
     let subject = Subject {
         common_name: "",
         organization: "etcd",

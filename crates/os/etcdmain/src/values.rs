@@ -5,7 +5,7 @@ use proto::Profile;
 
 /// The type of a flag's value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Kind {
+pub(crate) enum Kind {
     Text,
     Bool,
     /// Go's `uint` and `uint64`.
@@ -30,12 +30,12 @@ pub(super) enum Kind {
 
 impl Kind {
     /// Whether the flag may be given without a value.
-    pub(super) fn is_bool(self) -> bool {
+    pub(crate) fn is_bool(self) -> bool {
         self == Kind::Bool
     }
 
     /// Checks a value. The error is the text after `invalid value "x" for flag -name: `.
-    pub(super) fn check(self, profile: Profile, value: &str) -> Result<(), String> {
+    pub(crate) fn check(self, profile: Profile, value: &str) -> Result<(), String> {
         match self {
             Kind::Text => Ok(()),
             Kind::Bool => parse_bool(value).map(drop).ok_or("parse error".into()),
@@ -80,7 +80,7 @@ const GATES: [&str; 9] = [
 const GATES_3_7: [&str; 2] = ["FastLeaseKeepAlive", "PriorityRequest"];
 
 /// Parses `--feature-gates` (`pkg/featuregate`).
-pub(super) fn gates(profile: Profile, value: &str) -> Result<Vec<(&str, bool)>, String> {
+pub(crate) fn gates(profile: Profile, value: &str) -> Result<Vec<(&str, bool)>, String> {
     let mut gates = Vec::new();
     for pair in value.split(',').filter(|pair| !pair.is_empty()) {
         let Some((name, on)) = pair.split_once('=') else {
@@ -102,7 +102,7 @@ pub(super) fn gates(profile: Profile, value: &str) -> Result<Vec<(&str, bool)>, 
 }
 
 /// Go's ParseBool.
-pub(super) fn parse_bool(value: &str) -> Option<bool> {
+pub(crate) fn parse_bool(value: &str) -> Option<bool> {
     match value {
         "1" | "t" | "T" | "true" | "TRUE" | "True" => Some(true),
         "0" | "f" | "F" | "false" | "FALSE" | "False" => Some(false),
@@ -122,7 +122,7 @@ fn integer(value: &str, min: i128, max: i128) -> Result<(), String> {
 
 /// Parses an integer as Go does with base 0: `0x10`, `0b1`, `0o7`, `017`, and underscores after a
 /// prefix or between digits. Returns `i128::MIN` for a value too large for any flag.
-pub(super) fn parse_integer(value: &str) -> Option<i128> {
+pub(crate) fn parse_integer(value: &str) -> Option<i128> {
     let (negative, digits) = match value.strip_prefix('-') {
         Some(rest) => (true, rest),
         None => (false, value.strip_prefix('+').unwrap_or(value)),
@@ -153,7 +153,7 @@ pub(super) fn parse_integer(value: &str) -> Option<i128> {
 }
 
 /// Parses a Go duration (`1h30m`, `100ms`, `0`), truncated to microseconds.
-pub(super) fn duration_us(value: &str) -> Option<i64> {
+pub(crate) fn duration_us(value: &str) -> Option<i64> {
     let (negative, mut rest) = match value.strip_prefix('-') {
         Some(rest) => (true, rest),
         None => (false, value.strip_prefix('+').unwrap_or(value)),
@@ -196,7 +196,7 @@ pub(super) fn duration_us(value: &str) -> Option<i64> {
 }
 
 /// Parses a comma-separated list of listen or advertise URLs.
-pub(super) fn urls(value: &str) -> Result<Vec<String>, String> {
+pub(crate) fn urls(value: &str) -> Result<Vec<String>, String> {
     let mut urls: Vec<String> = value.split(',').map(|url| url.trim().to_string()).collect();
     check_urls(&urls)?;
     // Sort and deduplicate, because member IDs are derived from these URLs.

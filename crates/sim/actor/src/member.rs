@@ -150,3 +150,16 @@ pub struct UnfitVersion {
     pub to: String,
     pub is_too_high: bool,
 }
+
+impl UnfitVersion {
+    /// From the minor numbers of the cluster's version and of the range.
+    pub fn of_minors(cluster: u32, from: u32, to: u32) -> UnfitVersion {
+        let full = |minor: u32| format!("3.{minor}.0");
+        UnfitVersion {
+            cluster: full(cluster),
+            from: full(from),
+            to: full(to),
+            is_too_high: cluster > to,
+        }
+    }
+}

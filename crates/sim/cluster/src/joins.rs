@@ -10,7 +10,8 @@
 use std::collections::BTreeMap;
 
 use actor::firewall::Verdict;
-use member::{ClusterVersion, Join, MemberConfig, MemberInfo, order};
+use member::join::{self, OutOfRange};
+use member::{ClusterVersion, MemberInfo};
 use proto::Profile;
 
 use crate::slot::{MemberSlot, Process};
@@ -28,44 +29,24 @@ impl World {
             return Ok(());
         }
         let MemberSlot { id: own_id, joins, config, .. } = slot;
-        let (own_id, joins, profile) = (*own_id, *joins, config.profile);
+        let (own_id, joins) = (*own_id, *joins);
         // Ask only the peers in `--initial-cluster`, never a removed member that is unaware of its
         // removal.
-        let others = config.initial_cluster.iter().filter(|peer| peer.name != config.name);
-        let mut urls: Vec<String> = others.flat_map(|peer| peer.peer_urls.clone()).collect();
-        order::sort(&mut urls);
+        let urls = join::peer_urls(config);
         let peer = urls.iter().find_map(|url| self.ask(time, actor, (Question::Members, 0), url));
         let peer = peer.map(|at| &self.members[usize::from(at)]);
         if !joins {
-            let known = peer.and_then(|peer| peer.membership.iter().find(|m| m.id == own_id));
-            return match known {
-                // A new cluster's log starts with all member names but no client URLs.
-                Some(member) if !member.client_urls.is_empty() => {
-                    Err(format!("member {own_id:x} has already been bootstrapped"))
-                }
-                _ => Ok(()),
-            };
+            return join::check_not_bootstrapped(own_id, peer.map_or(&[], |peer| &peer.membership));
         }
-        let Some(peer) = peer else {
-            let urls = if profile == Profile::V3_3 { "urls" } else { "URLs" };
-            return Err(format!(
-                "cannot fetch cluster info from peer urls: could not retrieve cluster information \
-                 from the given {urls}"
-            ));
-        };
-        let (cluster_id, mut members) = (peer.cluster_id, peer.membership.clone());
-        order::sort_by(&mut members, |one, other| one.id < other.id);
-        let id = validate_cluster_and_assign_id(&self.members[usize::from(actor)], &members)
-            .map_err(|why| {
-                let existing = existing(profile, cluster_id, &members);
-                format!("error validating peerURLs {existing}: {why}")
-            })?;
-        if !self.is_compatible(time, actor, id, &members) {
-            return Err("incompatible with current running cluster".into());
+        let cluster = peer.map(|peer| (peer.cluster_id, peer.membership.clone()));
+        let slot = &self.members[usize::from(actor)];
+        let join = join::validate(&slot.config, &slot.names, cluster)?;
+        if !self.is_compatible(time, actor, join.id, &join.members) {
+            return Err(join::INCOMPATIBLE.into());
         }
         let slot = &mut self.members[usize::from(actor)];
-        slot.id = id;
-        slot.config.join = Some(Join { id, cluster_id, members });
+        slot.id = join.id;
+        slot.config.join = Some(join);
         Ok(())
     }
 
@@ -158,24 +139,12 @@ impl World {
                 .iter()
                 .find_map(|peer| self.ask_member(time, actor, Question::Downgrade, peer))
                 .is_some_and(|at| self.members[usize::from(at)].cluster_version.goes_back);
-        let own = ClusterVersion { version: profile.version().into(), ..Default::default() };
-        let minor = own.minor().unwrap_or(0);
-        // A member that joins during a downgrade is one minor version below the cluster.
-        let (from, to) = if goes_back { (minor + 1, minor + 1) } else { (0, minor) };
-        let mut is_known = false;
-        for (peer, version) in versions {
-            let Some(cluster) = version.minor() else { continue };
-            if !(from..=to).contains(&cluster) {
-                let full = |minor: u32| format!("3.{minor}.0");
-                let is_too_high = cluster > to;
-                let (cluster, from, to) = (full(cluster), full(from), full(to));
-                let version = UnfitVersion { cluster, from, to, is_too_high };
-                self.notify_news(time, actor, MemberNews::Unfit { peer, version });
-                return false;
-            }
-            is_known = true;
+        let checked = join::check_versions(profile, &versions, goes_back);
+        if let Err(Some(OutOfRange { peer, cluster, from, to })) = checked {
+            let version = UnfitVersion::of_minors(cluster, from, to);
+            self.notify_news(time, actor, MemberNews::Unfit { peer, version });
         }
-        is_known
+        checked.is_ok()
     }
 
     /// Asks a member at each of its URLs.
@@ -195,109 +164,4 @@ fn is_known_at(peer: &MemberSlot, url: &str) -> bool {
     let known = peer.membership.iter().find(|member| member.id == peer.id);
     let known = known.into_iter().flat_map(|member| &member.peer_urls);
     peer.config.peer_urls().iter().chain(known).any(|own| authority(own) == authority(url))
-}
-
-/// `ValidateClusterAndAssignIDs`: `--initial-cluster` must match the existing members by peer URL.
-/// Returns the starting member's id.
-fn validate_cluster_and_assign_id(
-    slot: &MemberSlot,
-    existing: &[MemberInfo],
-) -> Result<u64, String> {
-    let config = &slot.config;
-    let token = &config.initial_cluster_token;
-    let mut local: Vec<(u64, &str, &[String])> = config
-        .initial_cluster
-        .iter()
-        .map(|peer| {
-            (member::id::member_id(&peer.peer_urls, token, None), &*peer.name, &*peer.peer_urls)
-        })
-        .collect();
-    if existing.len() != local.len() {
-        return Err("member count is unequal".into());
-    }
-    order::sort(&mut local);
-    let mut id = None;
-    if config.profile == Profile::V3_3 {
-        // 3.3 compares both lists sorted by URL.
-        let mut existing: Vec<&MemberInfo> = existing.iter().collect();
-        order::sort_by(&mut existing, |one, other| one.peer_urls < other.peer_urls);
-        order::sort_by(&mut local, |one, other| one.2 < other.2);
-        for (member, (_, name, urls)) in existing.into_iter().zip(local) {
-            differ(slot, &member.peer_urls, urls).map_or(Ok(()), |why| {
-                Err(format!("unmatched member while checking PeerURLs ({why})"))
-            })?;
-            id = if name == config.name { Some(member.id) } else { id };
-        }
-        return id.ok_or_else(|| missing_name_error(config));
-    }
-    for member in existing {
-        let mut why = String::new();
-        let found = local.iter().find(|(.., urls)| {
-            differ(slot, &member.peer_urls, urls).map(|text| why = text).is_none()
-        });
-        let Some((_, name, _)) = found else {
-            return Err(format!(
-                "PeerURLs: no match found for existing member ({:x}, [{}]), last resolver error ({why})",
-                member.id,
-                member.peer_urls.join(" ")
-            ));
-        };
-        id = if *name == config.name { Some(member.id) } else { id };
-    }
-    id.ok_or_else(|| missing_name_error(config))
-}
-
-/// The error for a member that is missing from its own `--initial-cluster`.
-fn missing_name_error(config: &MemberConfig) -> String {
-    format!("couldn't find local name {:?} in the initial cluster configuration", config.name)
-}
-
-/// `netutil.URLStringsEqual`: why two URL lists differ after resolving names, if they do.
-fn differ(slot: &MemberSlot, a: &[String], b: &[String]) -> Option<String> {
-    if a.len() != b.len() {
-        let list = |urls: &[String]| {
-            let urls: Vec<String> = urls.iter().map(|url| format!("{url:?}")).collect();
-            format!("[{}]", urls.join(" "))
-        };
-        return Some(format!("len({}) != len({})", list(a), list(b)));
-    }
-    let resolve = |url: &String| {
-        let (scheme, rest) = url.split_once("://").unwrap_or(("", url));
-        let (host, port) = rest.rsplit_once(':').unwrap_or((rest, ""));
-        let host = slot.names.get(host).map_or(host, String::as_str);
-        format!("{scheme}://{host}:{port}")
-    };
-    let sorted = |urls: &[String]| {
-        let mut urls: Vec<(String, String)> =
-            urls.iter().map(|url| (resolve(url), url.clone())).collect();
-        order::sort(&mut urls);
-        urls
-    };
-    let (a, b) = (sorted(a), sorted(b));
-    let (a, b) = a.iter().zip(&b).find(|(a, b)| a.0 != b.0)?;
-    Some(match slot.config.profile {
-        Profile::V3_3 | Profile::V3_5 => {
-            format!("{:?}(resolved from {:?}) != {:?}(resolved from {:?})", a.0, a.1, b.0, b.1)
-        }
-        _ => format!("resolved urls: {:?} != {:?}", a.0, b.0),
-    })
-}
-
-/// The cluster as Go prints it.
-fn existing(profile: Profile, cluster_id: u64, members: &[MemberInfo]) -> String {
-    let member = |member: &MemberInfo| {
-        let learner = match profile {
-            Profile::V3_3 => String::new(),
-            _ => format!(" IsLearner:{}", member.is_learner),
-        };
-        format!(
-            "&{{ID:{:x} RaftAttributes:{{PeerURLs:[{}]{learner}}} Attributes:{{Name:{} ClientURLs:[{}]}}}}",
-            member.id,
-            member.peer_urls.join(" "),
-            member.name,
-            member.client_urls.join(" ")
-        )
-    };
-    let members: Vec<String> = members.iter().map(member).collect();
-    format!("{{ClusterID:{cluster_id:x} Members:[{}] RemovedMemberIDs:[]}}", members.join(" "))
 }

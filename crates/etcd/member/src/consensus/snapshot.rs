@@ -36,6 +36,8 @@ pub(super) struct Snapshots {
     /// The number of snapshot files and of WAL files kept.
     max_snapshots: usize,
     max_wals: usize,
+    /// The size at which the log in memory is replaced early.
+    data_bytes_max: u64,
 }
 
 impl Snapshots {
@@ -50,6 +52,7 @@ impl Snapshots {
             with_conf_state: config.profile >= Profile::V3_5,
             max_snapshots: kept(config.options.max_snapshots),
             max_wals: kept(config.options.max_wals),
+            data_bytes_max: config.options.data_bytes_max,
         }
     }
 }
@@ -77,13 +80,13 @@ impl Consensus {
     /// reached the lab's memory limit is replaced early, if a state of `state_bytes` is much
     /// smaller.
     pub(crate) fn is_snapshot_due(&self, applied: u64, state_bytes: u64) -> bool {
-        let Snapshots { taken, every_entries, .. } = self.snapshots;
+        let Snapshots { taken, every_entries, data_bytes_max, .. } = self.snapshots;
         applied > taken.saturating_add(every_entries)
-            || (applied > taken && self.is_log_full() && state_bytes < limits::DATA_BYTES_MAX / 2)
+            || (applied > taken && self.is_log_full() && state_bytes < data_bytes_max / 2)
     }
 
     fn is_log_full(&self) -> bool {
-        self.node.log().data_bytes() >= limits::DATA_BYTES_MAX
+        self.node.log().data_bytes() >= self.snapshots.data_bytes_max
     }
 
     /// Saves a snapshot of the applied state after the operation that saves the backend, and

@@ -82,6 +82,12 @@ impl Member {
         }
     }
 
+    /// Whether the member has applied the entry that publishes its name and client URLs. etcd serves
+    /// clients from then on.
+    pub fn is_ready(&self) -> bool {
+        self.running.as_ref().is_some_and(|running| running.services.is_published())
+    }
+
     /// Inspects the stored data; `None` while the member is not running. This is not an input, so
     /// it has no effect on counters, traces or pending requests.
     pub fn look(&self, look: &frame::Look) -> Option<frame::Looked> {
@@ -289,6 +295,11 @@ impl Running {
             }
             Input::Reload(files) => self.services.tls.reload(&files),
             Input::Reseed { seed } => self.consensus.reseed(seed),
+            Input::Backpressure { call, is_blocked } => {
+                let (services, ctx) = self.services(now);
+                services.backpressure(&ctx, call, is_blocked);
+            }
+            Input::RaftTick => self.consensus.tick(),
         }
     }
 
@@ -330,6 +341,9 @@ impl Running {
 
     /// The number of raft ticks that elapse during this clock tick.
     fn raft_ticks(&self, ticks: u64) -> u64 {
+        if self.config.options.has_raft_timer {
+            return 0;
+        }
         let interval_us = Micros::from(self.config.heartbeat_interval_ms.max(1)) * 1_000;
         let until = |ticks: u64| ticks * limits::TICK_US / interval_us;
         until(ticks) - until(ticks - 1)

@@ -71,7 +71,7 @@ impl ServiceContext<'_> {
             self.raise_no_space(Some(caller.to))?;
             return Ok(Disposition::Wait);
         }
-        check_lab_limit(&self.state, self.raft.log_bytes(), &request)?;
+        check_lab_limit(self.flags, &self.state, self.raft.log_bytes(), &request)?;
         self.write(caller, request)
     }
 

@@ -4,8 +4,8 @@
 use proto::etcdserverpb::InternalRaftRequest;
 use proto::{Code, Profile, Status};
 
+use crate::MemberConfig;
 use crate::state::State;
-use crate::{MemberConfig, limits};
 
 /// Whether a request would exceed the quota. A request that writes nothing always passes, except in
 /// 3.5.1, which lacks that exception.
@@ -26,12 +26,13 @@ pub(crate) fn is_over_quota(
 /// Refuses to add values before the members exhaust the lab's memory. The raft log counts too,
 /// because it keeps compacted values until the next snapshot.
 pub(super) fn check_lab_limit(
+    flags: &MemberConfig,
     state: &State,
     log_bytes: u64,
     request: &InternalRaftRequest,
 ) -> Result<(), Status> {
     let store = state.store();
-    if store.size_in_use_bytes().max(log_bytes) < limits::DATA_BYTES_MAX
+    if store.size_in_use_bytes().max(log_bytes) < flags.options.data_bytes_max
         || request.lease_grant.is_some()
         || mvcc::quota::cost_bytes(request, store.rules()) == 0
     {
@@ -39,7 +40,7 @@ pub(super) fn check_lab_limit(
     }
     let text = format!(
         "not in this lab: more than {} MiB of data in a member; delete keys and compact",
-        limits::DATA_BYTES_MAX >> 20
+        flags.options.data_bytes_max >> 20
     );
     Err(Status::new(Code::ResourceExhausted, text))
 }

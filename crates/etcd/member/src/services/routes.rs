@@ -178,6 +178,10 @@ impl Services {
 
 /// Ticks, and events from raft and the log.
 impl Services {
+    pub(crate) fn is_published(&self) -> bool {
+        self.publication == Publication::Done
+    }
+
     /// Advances all services by one tick.
     pub(crate) fn tick(&mut self, ctx: &mut ServiceContext<'_>, ticks: u64) {
         self.expire(ctx);

@@ -166,6 +166,18 @@ impl Services {
         ctx.reply(call, result);
     }
 
+    pub(crate) fn backpressure(
+        &mut self,
+        ctx: &ServiceContext<'_>,
+        call: CallId,
+        is_blocked: bool,
+    ) {
+        match is_blocked {
+            true => self.watch.hub.block(call),
+            false => self.watch.hub.unblock(ctx.state.store(), call),
+        }
+    }
+
     pub(super) fn close_stream(&mut self, ctx: &mut ServiceContext<'_>, call: CallId) {
         match ctx.clients.streams.remove(call) {
             Some(Kind::Watch) => {

@@ -1,8 +1,7 @@
 //! The Watch service (`api/v3rpc/watch.go`): passes stream requests to the watch hub and collects
 //! its responses.
 //!
-//! Responses are sent at the end of the turn that produced them. There is no backpressure from slow
-//! readers.
+//! Responses are sent at the end of the turn that produced them.
 
 use bytes::Bytes;
 use mvcc::{Change, WatchHub, WatchOptions};

@@ -34,8 +34,8 @@ const ASSEMBLERS: [(&str, &[&str]); 4] = [
 
 /// The only crates of `os/` and `k8s/` that may depend on `member`, directly or through
 /// [`CONTAIN_MEMBER`]. All others are not rebuilt when the member changes.
-const MAY_USE_MEMBER: [&str; 2] = ["tools", "host"];
-const CONTAIN_MEMBER: [&str; 5] = ["member", "cluster", "etcdctl", "tools", "host"];
+const MAY_USE_MEMBER: [&str; 3] = ["etcdmain", "tools", "host"];
+const CONTAIN_MEMBER: [&str; 6] = ["member", "cluster", "etcdctl", "etcdmain", "tools", "host"];
 
 /// The crates in `ui.wasm`, which must not contain any of the simulation's code.
 const UI: [&str; 11] = [

@@ -57,7 +57,7 @@ const FLOATS: &[(&str, &str)] = &[
         "awk's numbers are doubles; IEEE sums are the same everywhere",
     ),
     ("crates/os/tools/src/text/yq/yaml.rs", "YAML's numbers may be doubles, and stay as they are"),
-    ("crates/os/tools/src/etcd/config_file.rs", "the same in etcd's configuration file"),
+    ("crates/os/etcdmain/src/config_file.rs", "the same in etcd's configuration file"),
     ("crates/etcd/member/src/services/http/prometheus.rs", "metric values: display only"),
     ("crates/k8s/apiserver/src/metrics.rs", "metric values: display only"),
     ("crates/os/golang/src/number.rs", "doubles as Go writes them: display only"),

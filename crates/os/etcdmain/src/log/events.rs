@@ -39,7 +39,8 @@ fn fill(template: &str, values: &[(&str, &str)]) -> String {
 }
 
 impl Log<'_> {
-    pub(in crate::etcd) async fn event(&self, event: &LogEvent) -> Result<(), Exit> {
+    /// Logs an event of a running member.
+    pub async fn event(&self, event: &LogEvent) -> Result<(), Exit> {
         match (event.message, &event.values[..]) {
             (LogMessage::Raft, [text]) => return self.raft("info", text).await,
             (LogMessage::RaftWarning, [text]) => return self.raft("warn", text).await,
@@ -59,7 +60,7 @@ impl Log<'_> {
         }
         let Some((names, templates)) = block(event.message) else { return Ok(()) };
         let ([local, cluster], version) =
-            (self.ids.borrow().clone(), self.process.kernel.release().to_string());
+            (self.ids.borrow().clone(), self.system.release().to_string());
         let mut values: Vec<(&str, &str)> =
             names.into_iter().zip(event.values.iter().map(String::as_str)).collect();
         values.extend([
@@ -118,8 +119,8 @@ impl Log<'_> {
             return self.old(letter, "raft", text).await;
         }
         if self.is_old() {
-            let time = format_date(self.process.kernel.wall_us(), "%Y/%m/%d %T");
-            return self.process.err(format!("raft{time} {word}: {text}\n")).await;
+            let time = format_date(self.system.wall_us(), "%Y/%m/%d %T");
+            return self.system.print(true, format!("raft{time} {word}: {text}\n")).await;
         }
         let place = format!("etcdserver/zap_raft.go:{}", self.line([77, 78, 78]));
         self.zap_named(level, ("raft", &place), text, &[]).await

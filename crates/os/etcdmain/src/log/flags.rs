@@ -2,7 +2,7 @@
 
 use proto::Profile;
 
-use crate::etcd::given::{FlagError, Given};
+use crate::given::{FlagError, Given};
 
 /// zap's levels, from the lowest.
 const ZAP_LEVELS: [&str; 7] = ["debug", "info", "warn", "error", "dpanic", "panic", "fatal"];
@@ -10,7 +10,7 @@ const ZAP_LEVELS: [&str; 7] = ["debug", "info", "warn", "error", "dpanic", "pani
 const OLD_LEVELS: &str = "TDINWEC";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(in crate::etcd) struct LogFlags {
+pub(crate) struct LogFlags {
     pub(super) is_zap: bool,
     pub(super) is_console: bool,
     /// `default`, `stderr`, `stdout`, `systemd/journal` or a file.
@@ -27,7 +27,7 @@ impl LogFlags {
         LogFlags { is_zap, is_console: false, outputs, level: 1, packages: Vec::new() }
     }
 
-    pub(in crate::etcd) fn read(profile: Profile, given: &Given) -> Result<LogFlags, FlagError> {
+    pub(crate) fn read(profile: Profile, given: &Given) -> Result<LogFlags, FlagError> {
         let error = |text: String| Err(FlagError::Early(text));
         let mut flags = LogFlags::new(profile);
         match given.text("logger") {

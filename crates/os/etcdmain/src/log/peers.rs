@@ -9,7 +9,7 @@ use super::Log;
 
 impl Log<'_> {
     /// Logs an event of a running or joining member.
-    pub(in crate::etcd) async fn news(&self, news: &MemberNews) -> Result<(), Exit> {
+    pub async fn news(&self, news: &MemberNews) -> Result<(), Exit> {
         match news {
             MemberNews::Unreachable { peer, error } => self.unreachable(*peer, error).await,
             MemberNews::Rejected { address, ips, names, error } => {
@@ -207,7 +207,7 @@ impl Log<'_> {
             let text = "request sent was ignored by remote peer due to cluster ID mismatch";
             return self.zap(("warn", false), &place, text, &fields).await;
         }
-        let version = json_string(&self.process.kernel.release().to_string());
+        let version = json_string(&self.system.release().to_string());
         let fields = [
             ("local-member-id", hex(id)),
             ("local-member-cluster-id", hex(cluster_id)),

@@ -1,19 +1,16 @@
 //! etcd's checks of its data directory: the contents (`identifyDataDirOrDie`) and write access
 //! (`fileutil.TouchDirAll`) at the start, and the periodic purge of old files (`purgeFile`).
 
-use golang::quote::log_string as json_string;
+use etcdmain::{Log, PurgeFailure, Unusable};
 use posix::{ByteString, Exit, FsError, Kind, Process, READ, RUN, WRITE, path};
 use proto::Profile;
 
-use super::log::{Log, Place, TRACE};
 use crate::go_files::go_error;
 
 /// etcd creates its directories with access for the owner only.
 const DIRECTORY_MODE: u32 = 0o700;
 /// `purgeFileInterval`.
 const PURGE_INTERVAL_US: u64 = 30_000_000;
-/// The entries that etcd expects in a data directory.
-const KNOWN: [&str; 2] = ["member", "proxy"];
 
 /// Lists the data directory, if it exists, and warns about unexpected entries. If it cannot be
 /// listed, logs the fatal error and returns false.
@@ -34,97 +31,9 @@ pub(super) async fn look(process: &Process, log: &Log<'_>, dir: &str) -> Result<
         return Ok(false);
     }
     for name in files.list(&full) {
-        if !KNOWN.contains(&&*name.text()) {
-            log.stray(dir, &name.text()).await?;
-        }
+        log.stray(dir, &name.text()).await?;
     }
     Ok(true)
-}
-
-impl Log<'_> {
-    async fn unlisted(&self, dir: &str, error: &str) -> Result<(), Exit> {
-        if self.is_old() {
-            return self.old('C', "etcdmain", &format!("error listing data dir: {dir}")).await;
-        }
-        let place = format!("etcdmain/etcd.go:{}", self.line([434, 227, 201]));
-        let fields = [
-            ("dir", json_string(dir)),
-            ("error", json_string(error)),
-            ("stacktrace", json_string(TRACE)),
-        ];
-        self.zap(("fatal", false), &place, "failed to list data directory", &fields).await
-    }
-
-    async fn stray(&self, dir: &str, name: &str) -> Result<(), Exit> {
-        if self.is_old() {
-            let text = format!(
-                "found invalid file/dir {name} under data dir {dir} (Ignore this if you are upgrading etcd)"
-            );
-            return self.old('W', "etcdmain", &text).await;
-        }
-        let place = format!("etcdmain/etcd.go:{}", self.line([445, 238, 212]));
-        let fields = [("filename", json_string(name)), ("data-dir", json_string(dir))];
-        self.zap(("warn", false), &place, "found invalid file under data directory", &fields).await
-    }
-
-    pub(super) async fn purge_failed(&self, failure: &PurgeFailure) -> Result<(), Exit> {
-        let text = format!("failed to purge {} file", failure.kind);
-        if self.is_old() {
-            return self.old('C', "etcdserver", &format!("{text} {}", failure.error)).await;
-        }
-        let place = format!("etcdserver/server.go:{}", self.line([879, 613, 613]));
-        let fields = [("error", json_string(&failure.error)), ("stacktrace", json_string(TRACE))];
-        self.zap(("fatal", false), &place, &text, &fields).await
-    }
-
-    /// Logs the panic of `backend.New`, and exits with Go's status for a panic.
-    async fn database_denied(&self, path: &str) -> Result<(), Exit> {
-        let error = format!("open {path}: permission denied");
-        if self.is_old() {
-            self.old('C', "mvcc/backend", &format!("cannot open database at {path} ({error})"))
-                .await?;
-            return Err(Exit(2));
-        }
-        let fields = [
-            ("path", json_string(path)),
-            ("error", json_string(&error)),
-            ("stacktrace", json_string(TRACE)),
-        ];
-        self.zap(("panic", false), "backend/backend.go:189", "failed to open database", &fields)
-            .await?;
-        Err(Exit(2))
-    }
-
-    /// Logs why a directory is not writable.
-    pub(super) async fn unusable(&self, error: &Unusable) -> Result<(), Exit> {
-        if let Unusable::Database(path) = error {
-            return self.database_denied(path).await;
-        }
-        let Unusable::Snapshots(path) = error else {
-            let Unusable::Directory(text) = error else { return Ok(()) };
-            return self.fatal(Place::Start, text).await;
-        };
-        let error = format!("mkdir {path}: permission denied");
-        if self.is_old() {
-            let text = format!("create snapshot directory error: {error}");
-            return self.old('C', "etcdserver", &text).await;
-        }
-        let fields = [
-            ("path", json_string(path)),
-            ("error", json_string(&error)),
-            ("stacktrace", json_string(TRACE)),
-        ];
-        let text = "failed to create snapshot directory";
-        self.zap(("fatal", false), "etcdserver/server.go:358", text, &fields).await
-    }
-}
-
-pub(super) enum Unusable {
-    Directory(String),
-    /// Up to 3.5, the snapshot directory is checked last.
-    Snapshots(String),
-    /// The database belongs to another user, as after a start with `sudo`.
-    Database(String),
 }
 
 /// Creates the data directory. Returns the outermost directory that it had to create.
@@ -157,12 +66,6 @@ pub(super) fn make(process: &Process, dir: &[u8]) -> Result<Option<ByteString>, 
         Err(posix::DENIED) => Err(Unusable::Database(format!("{shown}/member/snap/db"))),
         _ => Ok(None),
     }
-}
-
-pub(super) struct PurgeFailure {
-    /// `snap` or `wal`.
-    kind: &'static str,
-    error: String,
 }
 
 /// The directories from which a running etcd purges old files, each with the kind of its files.

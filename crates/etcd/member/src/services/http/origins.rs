@@ -28,7 +28,8 @@ impl Http {
         let host = header(&request.headers, "Host").unwrap_or_default();
         let host = host.rsplit_once(':').map_or(host, |(name, _)| name);
         let is_listed = |list: &[String], name: &str| list.iter().any(|entry| entry == name);
-        if metadata.tls_session.is_none()
+        let is_secure = metadata.tls_session.is_some() || metadata.common_name.is_some();
+        if !is_secure
             && !allows_all(&options.host_whitelist)
             && !is_listed(&options.host_whitelist, host)
         {

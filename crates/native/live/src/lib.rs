@@ -1,0 +1,1 @@
+//! The simulated lab in real time behind real ports, with the page attached.

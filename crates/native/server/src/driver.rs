@@ -1,0 +1,269 @@
+//! The loop around [`Member::turn`]: gathers everything that has arrived, runs one turn, and carries
+//! out its outputs.
+//!
+//! Requests that arrive while a turn runs are all part of the next one, so the member batches
+//! proposals, reads and disk writes by itself as the load grows.
+
+use std::time::Duration;
+
+use actor::MemberNews;
+use etcdmain::{EtcdFlags, Exit, Log, PurgeFailure};
+use member::{
+    DiskFile, Input, LOG_STREAM, LogEvent, LogMessage, Member, MemberConfig, Output, PROBE_STREAM,
+    TICK_US, Trace,
+};
+use tokio::sync::mpsc;
+use tokio::time::{Instant, Interval, MissedTickBehavior};
+use transport::front::{Calls, Front, Limits, Request};
+
+use crate::disk::{Disk, OpenDir};
+use crate::listeners::{Handler, Listeners};
+use crate::peers::{Dialer, PeerEvent, Peers};
+use crate::signals::{Signal, Signals};
+use crate::system::Clock;
+
+/// The most client requests in one turn, so that a flood does not delay heartbeats.
+const TURN_REQUESTS_MAX: usize = 1024;
+/// The database file is brought up to date this often, for users who copy it, but takes at most one
+/// part in `COMMIT_COST_FACTOR` of the member's time.
+const COMMIT_INTERVAL: Duration = Duration::from_secs(1);
+const COMMIT_COST_FACTOR: u32 = 50;
+/// `purgeFileInterval`, after which etcd notices that its directories are gone.
+const PURGE_TICKS: u64 = 30_000_000 / TICK_US;
+/// How long an exiting member waits for its clients and peers to take their last messages.
+const LINGER: Duration = Duration::from_millis(200);
+
+/// Something for the member that does not come from a client.
+pub(crate) enum Event {
+    Input(Input),
+    Peer(PeerEvent),
+    /// A line for the log.
+    News(MemberNews),
+}
+
+/// Sends events to the driver from any task or thread.
+#[derive(Clone)]
+pub(crate) struct Events(mpsc::UnboundedSender<Event>);
+
+impl Events {
+    pub(crate) fn channel() -> (Events, mpsc::UnboundedReceiver<Event>) {
+        let (sender, receiver) = mpsc::unbounded_channel();
+        (Events(sender), receiver)
+    }
+
+    /// An event after the member has exited is dropped.
+    pub(crate) fn send(&self, event: Event) {
+        let _ = self.0.send(event);
+    }
+}
+
+/// Why a member exited.
+pub(crate) enum End {
+    Stopped(Signal),
+    Removed,
+    Failed(String),
+    PurgeFailed(PurgeFailure),
+}
+
+pub(crate) struct Driver<'a> {
+    flags: &'a EtcdFlags,
+    log: &'a Log<'a>,
+    member: Member,
+    clock: Clock,
+    listeners: Listeners,
+    handler: Handler,
+    calls: Calls,
+    peers: Peers,
+    disk: Disk,
+    requests: mpsc::UnboundedReceiver<Request>,
+    events: mpsc::UnboundedReceiver<Event>,
+    /// The inputs of the next turn, and the lines to log after this one.
+    inputs: Vec<Input>,
+    news: Vec<MemberNews>,
+    is_ready: bool,
+    ticks: u64,
+    next_commit: Instant,
+    caught: Option<Signal>,
+    end: Option<End>,
+}
+
+fn timer(first_us: u64, period_us: u64) -> Interval {
+    let first = Instant::now() + Duration::from_micros(first_us);
+    let mut timer = tokio::time::interval_at(first, Duration::from_micros(period_us));
+    timer.set_missed_tick_behavior(MissedTickBehavior::Skip);
+    timer
+}
+
+impl<'a> Driver<'a> {
+    pub(crate) fn new(
+        (flags, log): (&'a EtcdFlags, &'a Log<'a>),
+        (id, release): (u64, proto::Release),
+        (listeners, dialer): (Listeners, Dialer),
+        dir: OpenDir,
+    ) -> Driver<'a> {
+        let native = &flags.native;
+        let keepalive = (native.keepalive_interval_us, native.keepalive_timeout_us);
+        let (front, requests) = Front::new(Limits {
+            request_bytes_max: usize::try_from(flags.max_request_bytes).unwrap_or(usize::MAX),
+            streams_max: native.max_concurrent_streams,
+            keepalive: (keepalive.0 > 0 && keepalive.1 > 0)
+                .then(|| (Duration::from_micros(keepalive.0), Duration::from_micros(keepalive.1))),
+        });
+        let (sender, events) = Events::channel();
+        let peers = Peers::new(id, release, dialer, sender.clone());
+        Driver {
+            flags,
+            log,
+            member: Member::new(),
+            clock: Clock::start(),
+            listeners,
+            handler: Handler { front, peers: peers.acceptor(), events: sender.clone() },
+            calls: Calls::default(),
+            peers,
+            disk: Disk::start(dir, sender),
+            requests,
+            events,
+            inputs: Vec::new(),
+            news: Vec::new(),
+            is_ready: false,
+            ticks: 0,
+            next_commit: Instant::now(),
+            caught: None,
+            end: None,
+        }
+    }
+
+    /// Runs the member until it exits and its files are complete.
+    pub(crate) async fn run(
+        mut self,
+        config: MemberConfig,
+        files: Vec<DiskFile>,
+        mut signals: Signals,
+    ) -> Result<End, Exit> {
+        let heartbeat_us = u64::from(config.heartbeat_interval_ms) * 1_000;
+        self.peers.add(config.join.as_ref().map_or(&[], |join| &join.members));
+        self.inputs.push(Input::Start { config: Box::new(config), disk: files });
+        self.turn();
+        self.listeners.serve(false, &self.handler);
+        // Members measure round trips against each other's ticks, so those follow the wall clock.
+        // Raft's ticks do not, because members that tick in phase split their votes more often.
+        let mut ticks = timer(TICK_US - self.clock.now_us() % TICK_US, TICK_US);
+        let mut raft_ticks = timer(transport::os::random_u64() % heartbeat_us, heartbeat_us);
+        let end = loop {
+            self.write_log().await?;
+            if let Some(end) = self.end.take() {
+                break end;
+            }
+            tokio::select! {
+                biased;
+                _ = raft_ticks.tick() => self.inputs.push(Input::RaftTick),
+                _ = ticks.tick() => self.tick(),
+                signal = signals.next(), if self.caught.is_none() => self.stop(signal).await?,
+                Some(event) = self.events.recv() => self.take_event(event),
+                Some(request) = self.requests.recv() => self.inputs.extend(self.calls.accept(request)),
+            }
+            self.gather();
+            self.turn();
+        };
+        Ok(self.finish(end).await)
+    }
+
+    /// Adds everything else that has arrived to the next turn.
+    fn gather(&mut self) {
+        while let Ok(event) = self.events.try_recv() {
+            self.take_event(event);
+        }
+        for _ in 0..TURN_REQUESTS_MAX {
+            let Ok(request) = self.requests.try_recv() else { break };
+            self.inputs.extend(self.calls.accept(request));
+        }
+    }
+
+    fn take_event(&mut self, event: Event) {
+        match event {
+            Event::Input(input) => self.inputs.push(input),
+            Event::Peer(event) => self.inputs.extend(self.peers.take(event)),
+            Event::News(news) => self.news.push(news),
+        }
+    }
+
+    fn tick(&mut self) {
+        self.inputs.push(Input::Tick);
+        self.ticks += 1;
+        if self.ticks.is_multiple_of(PURGE_TICKS) {
+            self.end = self.disk.check_dirs().err().map(End::PurgeFailed);
+        }
+    }
+
+    async fn stop(&mut self, signal: Signal) -> Result<(), Exit> {
+        self.caught = Some(signal);
+        self.inputs.push(Input::Stop);
+        let event = LogEvent { message: LogMessage::Signal, values: vec![signal.name().into()] };
+        self.log.event(&event).await?;
+        self.log.closing(self.flags, false).await
+    }
+
+    /// Runs a turn. Backpressure that it causes becomes the first input of the next one.
+    fn turn(&mut self) {
+        let started = Instant::now();
+        let commits = started >= self.next_commit;
+        self.inputs.extend(commits.then_some(Input::Commit));
+        let inputs = std::mem::take(&mut self.inputs);
+        for output in self.member.turn(self.clock.now_us(), inputs) {
+            self.carry_out(output);
+        }
+        if commits {
+            self.next_commit =
+                started + COMMIT_INTERVAL.max(started.elapsed() * COMMIT_COST_FACTOR);
+        }
+    }
+
+    fn carry_out(&mut self, output: Output) {
+        match output {
+            Output::Peer { to, bytes, label } => self.peers.send(to, bytes, &label),
+            Output::Message { call: LOG_STREAM, message } => {
+                self.news.extend(frame::decode(&message).ok().map(MemberNews::Log));
+            }
+            Output::Message { call: PROBE_STREAM, .. } => self.news.extend(self.peers.failures()),
+            Output::Message { call, message } => {
+                self.inputs.extend(self.calls.message(call, &message))
+            }
+            Output::Reply { call, result, .. } => self.calls.reply(call, result),
+            Output::Disk { op, ops } => self.disk.submit(op, ops),
+            Output::Trace(Trace::Started { cluster_id, .. }) => self.peers.start(cluster_id),
+            Output::Trace(Trace::Membership { members, .. }) => self.peers.set_members(&members),
+            Output::Trace(_) => {}
+            Output::Exited => self.end = self.caught.map(End::Stopped),
+            Output::Removed => self.end = Some(End::Removed),
+            Output::Fatal { reason } => self.end = Some(End::Failed(reason)),
+        }
+    }
+
+    /// Logs the events of the last turn, and opens the client ports once the member is ready.
+    async fn write_log(&mut self) -> Result<(), Exit> {
+        for news in std::mem::take(&mut self.news) {
+            self.log.news(&news).await?;
+        }
+        if !self.is_ready && self.member.is_ready() {
+            self.is_ready = true;
+            self.listeners.serve(true, &self.handler);
+            let (id, cluster_id) = self.peers.ids();
+            self.log.ready(self.flags, id, cluster_id).await?;
+            crate::signals::notify_ready();
+        }
+        Ok(())
+    }
+
+    /// Fails the open calls, closes the connections and waits for the disk.
+    async fn finish(self, end: End) -> End {
+        let Driver { listeners, handler, calls, requests, peers, disk, .. } = self;
+        drop((calls, requests));
+        listeners.close().await;
+        let closed = async { tokio::join!(handler.front.close(), peers.flush()) };
+        let _ = tokio::time::timeout(LINGER, closed).await;
+        match (disk.finish(), end) {
+            (Err(reason), End::Stopped(_)) => End::Failed(reason),
+            (_, end) => end,
+        }
+    }
+}

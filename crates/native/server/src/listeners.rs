@@ -1,0 +1,168 @@
+//! The client, peer and metrics listeners (`configureClientListeners` and its siblings in
+//! `embed/etcd.go`).
+
+use std::convert::Infallible;
+use std::future::poll_fn;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::task::Poll;
+
+use actor::{MemberNews, MemberStart};
+use etcdmain::{EtcdFlags, TlsFlags, is_secure};
+use member::{LogEvent, LogMessage, TlsInfo};
+use proto::{Connection, Listener as Role, Metadata};
+use tokio::task::JoinSet;
+use transport::front::{Client, Front};
+use transport::socket::{Address, Listener, Socket};
+use transport::tls::{Rejection, ServerSettings, ServerTls};
+
+use crate::driver::{Event, Events};
+use crate::peers::Acceptor;
+
+/// Bound sockets. Connections wait in the kernel's backlog until their listener is served.
+pub(crate) struct Listeners {
+    waiting: Vec<Port>,
+    /// Dropping them closes the sockets.
+    served: JoinSet<Infallible>,
+}
+
+struct Port {
+    listener: Listener,
+    settings: Settings,
+}
+
+#[derive(Clone)]
+struct Settings {
+    role: Role,
+    at_metrics: bool,
+    tls: Option<Arc<ServerTls>>,
+}
+
+fn server_tls(
+    info: Option<&TlsInfo>,
+    flags: &TlsFlags,
+    (crl_file, checks_address): (&str, bool),
+) -> Result<Option<Arc<ServerTls>>, String> {
+    let Some(info) = info else { return Ok(None) };
+    let paths =
+        (!flags.cert_file.is_empty()).then(|| (flags.cert_file.clone(), flags.key_file.clone()));
+    let settings = ServerSettings {
+        info: info.clone(),
+        // A generated certificate replaces all the other TLS flags.
+        requires_certificate: flags.client_cert_auth && paths.is_some(),
+        paths,
+        crl_file: crl_file.into(),
+        checks_address,
+    };
+    ServerTls::new(settings).map(|tls| Some(Arc::new(tls)))
+}
+
+impl Listeners {
+    pub(crate) async fn bind(flags: &EtcdFlags, start: &MemberStart) -> Result<Listeners, String> {
+        let (config, native) = (&start.config, &flags.native);
+        let checks = (&*native.peer_crl_file, !flags.peer_tls.skip_client_san_verification);
+        let peer_tls = server_tls(config.options.peer_tls.as_deref(), &flags.peer_tls, checks)?;
+        let checks = (&*native.client_crl_file, false);
+        let client_tls = server_tls(config.client_tls.as_deref(), &flags.client_tls, checks)?;
+        let clients =
+            if flags.listen_client_http_urls.is_empty() { Role::Clients } else { Role::Grpc };
+        let mut waiting = Vec::new();
+        for (urls, role, at_metrics, tls) in [
+            (&flags.listen_peer_urls, Role::Peers, false, &peer_tls),
+            (&flags.listen_client_urls, clients, false, &client_tls),
+            (&flags.listen_client_http_urls, Role::Http, false, &client_tls),
+            (&flags.listen_metrics_urls, Role::Http, true, &client_tls),
+        ] {
+            for url in urls {
+                let listener = Listener::bind(&Address::of_url(url)).await?;
+                let tls = tls.clone().filter(|_| is_secure(url));
+                waiting.push(Port { listener, settings: Settings { role, at_metrics, tls } });
+            }
+        }
+        Ok(Listeners { waiting, served: JoinSet::new() })
+    }
+
+    /// Closes every connection to the peer port. Members that start together ask each other whether
+    /// the cluster exists, and would otherwise all wait for a timeout.
+    pub(crate) async fn refuse_peers(&self) -> Infallible {
+        let ports = self.waiting.iter().filter(|port| port.settings.role == Role::Peers);
+        let mut loops: Vec<_> = ports
+            .map(|port| {
+                Box::pin(async {
+                    loop {
+                        port.listener.accept().await;
+                    }
+                })
+            })
+            .collect();
+        poll_fn(|cx| {
+            loops
+                .iter_mut()
+                .map(|it| it.as_mut().poll(cx))
+                .find(Poll::is_ready)
+                .unwrap_or(Poll::Pending)
+        })
+        .await
+    }
+
+    /// Starts to serve peers and metrics, and also clients once the member is ready.
+    pub(crate) fn serve(&mut self, is_ready: bool, handler: &Handler) {
+        let is_due = |port: &mut Port| {
+            is_ready || port.settings.role == Role::Peers || port.settings.at_metrics
+        };
+        for Port { listener, settings } in self.waiting.extract_if(.., is_due) {
+            let handler = handler.clone();
+            self.served.spawn(async move {
+                loop {
+                    let (socket, remote) = listener.accept().await;
+                    tokio::spawn(handler.clone().serve(settings.clone(), socket, remote));
+                }
+            });
+        }
+    }
+
+    /// Closes the sockets, but not the open connections.
+    pub(crate) async fn close(mut self) {
+        self.served.shutdown().await;
+    }
+}
+
+/// Where accepted connections go.
+#[derive(Clone)]
+pub(crate) struct Handler {
+    pub(crate) front: Front,
+    pub(crate) peers: Acceptor,
+    pub(crate) events: Events,
+}
+
+impl Handler {
+    async fn serve(self, settings: Settings, socket: Socket, remote: Option<SocketAddr>) {
+        let Settings { role, at_metrics, tls } = settings;
+        let (socket, common_name) = match &tls {
+            None => (socket, None),
+            Some(tls) => match tls.accept(socket, remote).await {
+                Ok(accepted) => (accepted.socket, Some(accepted.common_name)),
+                Err(rejection) => return self.log_rejection(role, remote, rejection),
+            },
+        };
+        let connection = Connection { listener: role, is_plain: tls.is_none(), remote: None };
+        let metadata = Metadata { common_name, at_metrics, connection, ..Metadata::default() };
+        let client = Client { remote, metadata };
+        match role {
+            Role::Peers => self.peers.serve(&self.front, socket, client).await,
+            _ => self.front.serve(socket, client).await,
+        }
+    }
+
+    fn log_rejection(&self, role: Role, remote: Option<SocketAddr>, rejection: Rejection) {
+        let address = remote.map_or("@".into(), |remote| remote.to_string());
+        let Rejection { error, ips, names } = rejection;
+        self.events.send(Event::News(match role {
+            Role::Peers => MemberNews::Rejected { address, ips, names, error },
+            _ => MemberNews::Log(LogEvent {
+                message: LogMessage::ClientRejected,
+                values: vec![address, error],
+            }),
+        }));
+    }
+}

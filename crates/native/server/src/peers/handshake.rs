@@ -1,0 +1,128 @@
+//! The beginning of a connection between members: an HTTP/1.1 upgrade on the peer port, with
+//! rafthttp's headers and its checks of the ids. Other requests go to the member's HTTP handlers.
+
+use std::sync::Arc;
+
+use actor::{MemberNews, Stranger};
+use http::{HeaderMap, HeaderName, HeaderValue, Request, Response, StatusCode, header};
+use hyper::body::Incoming;
+use hyper_util::rt::TokioIo;
+use proto::Release;
+use transport::front::{Body, Client, Front};
+use transport::socket::Socket;
+
+use super::dial::{TIMED_OUT, TIMEOUT, unexpected};
+use super::{Change, Local, link};
+use crate::driver::Event;
+
+const PATH: &str = "/raft/etcd-lab";
+/// The name and version of the protocol in `link`.
+const PROTOCOL: HeaderValue = HeaderValue::from_static("etcd-lab-peer/1");
+pub(super) const CLUSTER_ID: HeaderName = HeaderName::from_static("x-etcd-cluster-id");
+const FROM: HeaderName = HeaderName::from_static("x-server-from");
+const TO: HeaderName = HeaderName::from_static("x-raft-to");
+const VERSION: HeaderName = HeaderName::from_static("x-server-version");
+
+pub(super) fn id_in(headers: &HeaderMap, name: &HeaderName) -> Option<u64> {
+    u64::from_str_radix(headers.get(name)?.to_str().ok()?, 16).ok()
+}
+
+impl Local {
+    /// The headers with which both sides introduce themselves.
+    fn headers(&self, to: u64) -> HeaderMap {
+        let hex = |id: u64| format!("{id:x}");
+        let values = [
+            (header::CONNECTION, "Upgrade".into()),
+            (CLUSTER_ID, hex(self.cluster_id())),
+            (FROM, hex(self.id)),
+            (TO, hex(to)),
+            (VERSION, self.release.to_string()),
+        ];
+        let headers =
+            values.into_iter().filter_map(|(name, text)| Some((name, text.try_into().ok()?)));
+        headers.chain([(header::UPGRADE, PROTOCOL)]).collect()
+    }
+
+    /// The other side, from its headers.
+    fn stranger(&self, headers: &HeaderMap) -> Option<Stranger> {
+        let release = headers.get(VERSION).and_then(|it| Release::parse(it.to_str().ok()?));
+        let (id, cluster_id) = (id_in(headers, &FROM)?, id_in(headers, &CLUSTER_ID)?);
+        Some(Stranger { id, cluster_id, release: release.unwrap_or(self.release) })
+    }
+
+    fn mismatch(&self, peer: Stranger, is_refused: bool) -> MemberNews {
+        MemberNews::OtherCluster { id: self.id, cluster_id: self.cluster_id(), peer, is_refused }
+    }
+}
+
+/// Connects to a peer. The error is the line for the log.
+pub(super) async fn dial(local: &Local, peer: u64, url: &str) -> Result<Socket, Box<MemberNews>> {
+    let unreachable = |error: String| Box::new(MemberNews::Unreachable { peer, error });
+    let upgrade = async {
+        let response = local.dialer.request((url, PATH), local.headers(peer)).await;
+        let response = response.map_err(unreachable)?;
+        if let Some(other) = local.stranger(response.headers())
+            && other.cluster_id != local.cluster_id()
+        {
+            return Err(Box::new(local.mismatch(other, true)));
+        }
+        match response.status() {
+            StatusCode::SWITCHING_PROTOCOLS => {}
+            StatusCode::NOT_FOUND | StatusCode::METHOD_NOT_ALLOWED => {
+                return Err(unreachable("not in this lab: a peer that is real etcd".into()));
+            }
+            status => return Err(unreachable(unexpected(status))),
+        }
+        let upgraded = hyper::upgrade::on(response).await.map_err(|_| unreachable("EOF".into()))?;
+        Ok(Box::new(TokioIo::new(upgraded)) as Socket)
+    };
+    tokio::time::timeout(TIMEOUT, upgrade)
+        .await
+        .unwrap_or_else(|_| Err(unreachable(TIMED_OUT.into())))
+}
+
+/// Serves the peer port.
+#[derive(Clone)]
+pub(crate) struct Acceptor(pub(super) Arc<Local>);
+
+impl Acceptor {
+    pub(crate) async fn serve(self, front: &Front, socket: Socket, client: Client) {
+        let connection = front.connection(client);
+        let route = move |request: Request<Incoming>| {
+            let (acceptor, connection) = (self.clone(), connection.clone());
+            async move {
+                match request.uri().path() {
+                    PATH => acceptor.upgrade(request),
+                    _ => connection.handle(request).await,
+                }
+            }
+        };
+        front.serve_with(socket, route).await;
+    }
+
+    fn upgrade(self, request: Request<Incoming>) -> Response<Body> {
+        let (Acceptor(local), headers) = (self, request.headers());
+        let other =
+            local.stranger(headers).filter(|_| headers.get(header::UPGRADE) == Some(&PROTOCOL));
+        let Some(other) = other else {
+            return Body::text(StatusCode::BAD_REQUEST, "unknown peer protocol");
+        };
+        let (peer, own_headers) = (other.id, local.headers(other.id));
+        let mut response = if other.cluster_id != local.cluster_id() {
+            local.events.send(Event::News(local.mismatch(other, false)));
+            Body::text(StatusCode::PRECONDITION_FAILED, "cluster ID mismatch")
+        } else if id_in(headers, &TO) != Some(local.id) || peer == local.id || peer == 0 {
+            Body::text(StatusCode::PRECONDITION_FAILED, "to field mismatch")
+        } else {
+            tokio::spawn(async move {
+                let Ok(upgraded) = hyper::upgrade::on(request).await else { return };
+                link::run(&local, peer, Box::new(TokioIo::new(upgraded)), Change::Accepted).await;
+            });
+            let mut response = Response::new(Body::default());
+            *response.status_mut() = StatusCode::SWITCHING_PROTOCOLS;
+            response
+        };
+        response.headers_mut().extend(own_headers);
+        response
+    }
+}

@@ -1,0 +1,111 @@
+//! The queries of a member without a WAL to its peers (`etcdserver/cluster_util.go`). The decisions
+//! are those of [`member::join`].
+
+use std::collections::BTreeMap;
+
+use actor::{MemberNews, Question, UnfitVersion};
+use member::join::{self, Names, OutOfRange};
+use member::{ClusterVersion, Join, MemberConfig, MemberInfo};
+use proto::Profile;
+use transport::socket::Address;
+
+use super::Dialer;
+use super::handshake::{CLUSTER_ID, id_in};
+
+/// The id of a member of a new cluster, unless a peer knows that it has run before.
+pub(crate) async fn bootstrap(dialer: &Dialer, config: &MemberConfig) -> Result<u64, String> {
+    let id = member::id::member_id(config.peer_urls(), &config.initial_cluster_token, None);
+    let (_, members) = cluster(dialer, config, &mut Vec::new()).await.unwrap_or_default();
+    join::check_not_bootstrapped(id, &members).map(|()| id)
+}
+
+/// The identity of a member that joins an existing cluster. Failed queries are added to `news`.
+pub(crate) async fn join(
+    dialer: &Dialer,
+    config: &MemberConfig,
+    news: &mut Vec<MemberNews>,
+) -> Result<Join, String> {
+    let cluster = cluster(dialer, config, news).await;
+    let known = cluster.iter().flat_map(|(_, members)| members).flat_map(|it| &it.peer_urls);
+    let given = config.initial_cluster.iter().flat_map(|peer| &peer.peer_urls);
+    let names = resolve(known.chain(given)).await;
+    let join = join::validate(config, &names, cluster)?;
+    let (mut versions, mut is_downgrading) = (BTreeMap::new(), None);
+    for peer in join.members.iter().filter(|member| member.id != join.id) {
+        let body = ask(dialer, peer, (Question::Version, "/version"), news).await;
+        let json = body.and_then(|body| serde_json::from_slice::<serde_json::Value>(&body).ok());
+        let Some(version) = json.as_ref().and_then(|json| json["etcdcluster"].as_str()) else {
+            continue;
+        };
+        versions.insert(peer.id, ClusterVersion { version: version.into(), goes_back: false });
+        if config.profile >= Profile::V3_5 && is_downgrading.is_none() {
+            let body = ask(dialer, peer, (Question::Downgrade, "/downgrade/enabled"), news).await;
+            is_downgrading = body.map(|body| body == "true");
+        }
+    }
+    let checked = join::check_versions(config.profile, &versions, is_downgrading == Some(true));
+    if let Err(Some(OutOfRange { peer, cluster, from, to })) = checked {
+        news.push(MemberNews::Unfit { peer, version: UnfitVersion::of_minors(cluster, from, to) });
+    }
+    checked.map(|()| join).map_err(|_| join::INCOMPATIBLE.into())
+}
+
+/// The cluster's id and members, from the first peer that knows any.
+async fn cluster(
+    dialer: &Dialer,
+    config: &MemberConfig,
+    news: &mut Vec<MemberNews>,
+) -> Option<(u64, Vec<MemberInfo>)> {
+    for url in join::peer_urls(config) {
+        match dialer.get(&url, "/members").await {
+            Ok((headers, body)) => {
+                let members: Vec<MemberInfo> = serde_json::from_slice(&body).unwrap_or_default();
+                if let Some(id) = id_in(&headers, &CLUSTER_ID).filter(|_| !members.is_empty()) {
+                    return Some((id, members));
+                }
+            }
+            Err(error) => {
+                news.push(MemberNews::Unanswered {
+                    question: Question::Members,
+                    peer: 0,
+                    url,
+                    error,
+                });
+            }
+        }
+    }
+    None
+}
+
+/// Asks a member at each of its URLs.
+async fn ask(
+    dialer: &Dialer,
+    peer: &MemberInfo,
+    (question, path): (Question, &str),
+    news: &mut Vec<MemberNews>,
+) -> Option<bytes::Bytes> {
+    for url in &peer.peer_urls {
+        match dialer.get(url, path).await {
+            Ok((_, body)) => return Some(body),
+            Err(error) => {
+                news.push(MemberNews::Unanswered {
+                    question,
+                    peer: peer.id,
+                    url: url.clone(),
+                    error,
+                });
+            }
+        }
+    }
+    None
+}
+
+async fn resolve(urls: impl Iterator<Item = &String>) -> Names {
+    let mut names = Names::new();
+    for address in urls.map(|url| Address::of_url(url)) {
+        if let Some(found) = address.resolve().await.unwrap_or_default().first() {
+            names.insert(address.host().into(), found.ip().to_string());
+        }
+    }
+    names
+}

@@ -1,0 +1,202 @@
+//! The connections between members, in the role of `rafthttp`.
+//!
+//! A member dials each peer and sends on that connection. If that is down, or the peer is not in the
+//! member list, it sends on the connection that the peer has dialled: that is how a removed member
+//! learns of its removal, and how a lagging one answers a leader that it does not know yet. Messages
+//! are dropped while there is no connection, and raft sends them again.
+
+mod dial;
+mod handshake;
+mod join;
+mod link;
+
+pub(crate) use dial::Dialer;
+pub(crate) use handshake::Acceptor;
+pub(crate) use join::{bootstrap, join};
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+use actor::MemberNews;
+use bytes::Bytes;
+use frame::MessageKind;
+use member::{Input, MemberInfo, PeerLabel};
+use proto::Release;
+use tokio::task::AbortHandle;
+
+use crate::driver::{Event, Events};
+use link::Queue;
+
+/// How long a member waits before it dials a peer again.
+const REDIAL: Duration = Duration::from_millis(100);
+
+/// This member, as its connections need it.
+struct Local {
+    id: u64,
+    cluster_id: OnceLock<u64>,
+    release: Release,
+    dialer: Dialer,
+    events: Events,
+}
+
+impl Local {
+    fn cluster_id(&self) -> u64 {
+        self.cluster_id.get().copied().unwrap_or(0)
+    }
+
+    fn report(&self, peer: u64, change: Change) {
+        self.events.send(Event::Peer(PeerEvent { peer, change }));
+    }
+}
+
+pub(crate) struct PeerEvent {
+    peer: u64,
+    change: Change,
+}
+
+enum Change {
+    Dialled(Arc<Queue>),
+    Accepted(Arc<Queue>),
+    Closed(Arc<Queue>),
+    /// The reason, as a line for the log.
+    DialFailed(Box<MemberNews>),
+}
+
+#[derive(Default)]
+struct Peer {
+    dialling: Option<Dialling>,
+    dialled: Option<Arc<Queue>>,
+    accepted: Option<Arc<Queue>>,
+    failure: Option<Box<MemberNews>>,
+}
+
+/// The task that keeps a connection to a peer open. Dropping it closes that connection.
+struct Dialling {
+    urls: Vec<String>,
+    task: AbortHandle,
+}
+
+impl Drop for Dialling {
+    fn drop(&mut self) {
+        self.task.abort();
+    }
+}
+
+pub(crate) struct Peers {
+    local: Arc<Local>,
+    peers: BTreeMap<u64, Peer>,
+    /// The ids in the last member list.
+    listed: BTreeSet<u64>,
+    /// The member's announcement of its version, with which every connection begins.
+    greeting: Bytes,
+}
+
+impl Peers {
+    pub(crate) fn new(id: u64, release: Release, dialer: Dialer, events: Events) -> Peers {
+        let local = Arc::new(Local { id, cluster_id: OnceLock::new(), release, dialer, events });
+        Peers { local, peers: BTreeMap::new(), listed: BTreeSet::new(), greeting: Bytes::new() }
+    }
+
+    pub(crate) fn acceptor(&self) -> Acceptor {
+        Acceptor(self.local.clone())
+    }
+
+    /// Must be called before any connection is made.
+    pub(crate) fn start(&self, cluster_id: u64) {
+        self.local.cluster_id.get_or_init(|| cluster_id);
+    }
+
+    /// The ids of the member and of its cluster.
+    pub(crate) fn ids(&self) -> (u64, u64) {
+        (self.local.id, self.local.cluster_id())
+    }
+
+    /// Dials these members, or their new URLs.
+    pub(crate) fn add(&mut self, members: &[MemberInfo]) {
+        for member in members.iter().filter(|member| member.id != self.local.id) {
+            let peer = self.peers.entry(member.id).or_default();
+            if peer.dialling.as_ref().is_none_or(|dialling| dialling.urls != member.peer_urls) {
+                let urls = member.peer_urls.clone();
+                let task = tokio::spawn(keep_dialling(self.local.clone(), member.id, urls.clone()));
+                peer.dialling = Some(Dialling { urls, task: task.abort_handle() });
+                (peer.dialled, peer.failure) = (None, None);
+            }
+        }
+    }
+
+    /// Follows a new member list. A joining member replays old lists, so a peer is dropped only when
+    /// it leaves the list.
+    pub(crate) fn set_members(&mut self, members: &[MemberInfo]) {
+        let listed: BTreeSet<u64> = members.iter().map(|member| member.id).collect();
+        for id in self.listed.difference(&listed) {
+            if let Some(peer) = self.peers.get_mut(id) {
+                (peer.dialling, peer.dialled, peer.failure) = (None, None, None);
+            }
+        }
+        self.listed = listed;
+        self.add(members);
+    }
+
+    pub(crate) fn send(&mut self, to: u64, bytes: Bytes, label: &PeerLabel) {
+        let peer = self.peers.get(&to);
+        if let Some(queue) = peer.and_then(|peer| peer.dialled.as_ref().or(peer.accepted.as_ref()))
+        {
+            queue.push(&bytes);
+        }
+        if label.kind == MessageKind::LinkHeartbeat && !bytes.is_empty() {
+            self.greeting = bytes;
+        }
+    }
+
+    /// Records a change of a connection, and returns the member's input if the peer is now lost.
+    pub(crate) fn take(&mut self, PeerEvent { peer: id, change }: PeerEvent) -> Option<Input> {
+        let peer = self.peers.entry(id).or_default();
+        match change {
+            Change::Dialled(queue) if !queue.is_closed() => {
+                queue.push(&self.greeting);
+                (peer.dialled, peer.failure) = (Some(queue), None);
+            }
+            Change::Dialled(_) => {}
+            Change::Accepted(queue) => {
+                queue.push(&self.greeting);
+                peer.accepted = Some(queue);
+            }
+            Change::DialFailed(news) => peer.failure = peer.dialling.is_some().then_some(news),
+            Change::Closed(queue) => {
+                let is_it = |open: &mut Arc<Queue>| Arc::ptr_eq(open, &queue);
+                let was_used =
+                    peer.dialled.take_if(is_it).or(peer.accepted.take_if(is_it)).is_some();
+                if peer.dialling.is_none() && peer.accepted.is_none() {
+                    self.peers.remove(&id);
+                }
+                return was_used.then_some(Input::PeerLost { peer: id });
+            }
+        }
+        None
+    }
+
+    /// The prober's lines: why each unreachable peer cannot be dialled.
+    pub(crate) fn failures(&self) -> impl Iterator<Item = MemberNews> {
+        self.peers.values().filter_map(|peer| peer.failure.as_deref().cloned())
+    }
+
+    /// Resolves once all queued messages have been written.
+    pub(crate) async fn flush(&self) {
+        let queues =
+            || self.peers.values().flat_map(|peer| peer.dialled.iter().chain(&peer.accepted));
+        while !queues().all(|queue| queue.is_idle()) {
+            tokio::time::sleep(Duration::from_millis(1)).await;
+        }
+    }
+}
+
+async fn keep_dialling(local: Arc<Local>, peer: u64, urls: Vec<String>) {
+    for url in urls.iter().cycle() {
+        match handshake::dial(&local, peer, url).await {
+            Ok(socket) => link::run(&local, peer, socket, Change::Dialled).await,
+            Err(news) => local.report(peer, Change::DialFailed(news)),
+        }
+        tokio::time::sleep(REDIAL).await;
+    }
+}

@@ -1,0 +1,152 @@
+//! Response bodies: a whole one, or a stream that the member feeds.
+
+use std::convert::Infallible;
+use std::pin::Pin;
+use std::sync::Arc;
+use std::task::{Context, Poll, ready};
+
+use bytes::{Bytes, BytesMut};
+use http::{HeaderMap, HeaderValue, Response, StatusCode, header};
+use hyper::body::{Frame, SizeHint};
+use proto::Status;
+use tokio::task::AbortHandle;
+
+use super::CancelOnDrop;
+use super::calls::Event;
+use super::outgoing::{Outgoing, Taken};
+use crate::grpc::{self, Frames};
+
+/// The body of any response of the front end. The default is empty.
+#[derive(Default)]
+pub struct Body {
+    /// Sent first.
+    data: Option<Bytes>,
+    rest: Rest,
+}
+
+#[derive(Default)]
+enum Rest {
+    #[default]
+    Nothing,
+    /// The trailers of a successful unary call.
+    Ok,
+    Grpc(Stream),
+    /// The messages are the chunks of an HTTP response.
+    Chunks(Stream),
+}
+
+/// An open stream of the member. Dropping it cancels the call.
+pub(super) struct Stream {
+    pub(super) call: CancelOnDrop,
+    pub(super) outgoing: Arc<Outgoing>,
+    /// The task that reads the client's messages.
+    pub(super) reader: Option<AbortHandle>,
+}
+
+impl Stream {
+    /// The next messages with gRPC's framing, or how the stream ended.
+    pub(super) fn poll_next(
+        &mut self,
+        cx: &Context<'_>,
+    ) -> Poll<Result<Bytes, Result<(), Status>>> {
+        Poll::Ready(match ready!(self.outgoing.poll_take(cx)) {
+            Taken::Messages { frames, was_blocked } => {
+                if was_blocked {
+                    self.call.send(Event::Drained);
+                }
+                Ok(frames)
+            }
+            Taken::End(result) => Err(result),
+        })
+    }
+}
+
+impl Drop for Stream {
+    fn drop(&mut self) {
+        if let Some(reader) = &self.reader {
+            reader.abort();
+        }
+    }
+}
+
+/// Splits what [`Stream::poll_next`] returned into its messages.
+pub(super) fn messages(frames: &[u8]) -> impl Iterator<Item = Bytes> + use<> {
+    let mut all = Frames::new(usize::MAX);
+    all.add(frames);
+    std::iter::from_fn(move || all.take().ok().flatten())
+}
+
+impl Body {
+    pub fn whole(data: Bytes) -> Body {
+        Body { data: Some(data).filter(|data| !data.is_empty()), rest: Rest::Nothing }
+    }
+
+    /// A plain-text response, like Go's `http.Error`.
+    pub fn text(status: StatusCode, text: &str) -> Response<Body> {
+        let mut response = Response::new(Body::whole(format!("{text}\n").into()));
+        *response.status_mut() = status;
+        let content_type = HeaderValue::from_static("text/plain; charset=utf-8");
+        response.headers_mut().insert(header::CONTENT_TYPE, content_type);
+        response
+    }
+
+    pub(super) fn unary(frame: Bytes) -> Body {
+        Body { data: Some(frame), rest: Rest::Ok }
+    }
+
+    pub(super) fn grpc(stream: Stream) -> Body {
+        Body { data: None, rest: Rest::Grpc(stream) }
+    }
+
+    pub(super) fn chunks(first: Bytes, stream: Stream) -> Body {
+        Body { data: Some(first).filter(|data| !data.is_empty()), rest: Rest::Chunks(stream) }
+    }
+}
+
+fn trailers(result: Result<(), &Status>) -> Frame<Bytes> {
+    let mut headers = HeaderMap::new();
+    grpc::put_status(&mut headers, result);
+    Frame::trailers(headers)
+}
+
+impl hyper::body::Body for Body {
+    type Data = Bytes;
+    type Error = Infallible;
+
+    fn poll_frame(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+    ) -> Poll<Option<Result<Frame<Bytes>, Infallible>>> {
+        let data = |bytes| Poll::Ready(Some(Ok(Frame::data(bytes))));
+        if let Some(bytes) = self.data.take() {
+            return data(bytes);
+        }
+        let last = match &mut self.rest {
+            Rest::Nothing => None,
+            Rest::Ok => Some(trailers(Ok(()))),
+            Rest::Grpc(stream) => match ready!(stream.poll_next(cx)) {
+                Ok(frames) => return data(frames),
+                Err(result) => Some(trailers(result.as_ref().copied())),
+            },
+            Rest::Chunks(stream) => match ready!(stream.poll_next(cx)) {
+                Ok(frames) => {
+                    return data(messages(&frames).flatten().collect::<BytesMut>().into());
+                }
+                Err(_) => None,
+            },
+        };
+        self.rest = Rest::Nothing;
+        Poll::Ready(last.map(Ok))
+    }
+
+    fn is_end_stream(&self) -> bool {
+        self.data.is_none() && matches!(self.rest, Rest::Nothing)
+    }
+
+    fn size_hint(&self) -> SizeHint {
+        match self.rest {
+            Rest::Nothing => SizeHint::with_exact(self.data.as_ref().map_or(0, Bytes::len) as u64),
+            _ => SizeHint::default(),
+        }
+    }
+}

@@ -1,0 +1,203 @@
+//! gRPC's message framing and status headers (`grpc/doc/PROTOCOL-HTTP2.md`).
+//!
+//! Left out: compression, for which etcd registers no codec either.
+
+use bytes::{Buf as _, BufMut as _, Bytes, BytesMut};
+use http::{HeaderMap, HeaderName, HeaderValue};
+use proto::{Code, Status};
+
+pub const CONTENT_TYPE: HeaderValue = HeaderValue::from_static("application/grpc");
+const STATUS: HeaderName = HeaderName::from_static("grpc-status");
+const MESSAGE: HeaderName = HeaderName::from_static("grpc-message");
+
+/// A flag for compression, then the length in four bytes.
+const PREFIX_BYTES: usize = 5;
+
+/// Appends a message with its prefix.
+pub fn put_frame(out: &mut BytesMut, message: &[u8]) {
+    out.reserve(PREFIX_BYTES + message.len());
+    out.put_u8(0);
+    out.put_u32(u32::try_from(message.len()).unwrap_or(u32::MAX));
+    out.extend_from_slice(message);
+}
+
+/// A message with its prefix.
+pub fn frame(message: &[u8]) -> Bytes {
+    let mut framed = BytesMut::new();
+    put_frame(&mut framed, message);
+    framed.freeze()
+}
+
+/// Reassembles messages from the pieces of a body.
+#[derive(Debug)]
+pub struct Frames {
+    pending: BytesMut,
+    message_bytes_max: usize,
+}
+
+impl Frames {
+    pub fn new(message_bytes_max: usize) -> Frames {
+        Frames { pending: BytesMut::new(), message_bytes_max }
+    }
+
+    pub fn add(&mut self, piece: &[u8]) {
+        self.pending.extend_from_slice(piece);
+    }
+
+    /// The next message, if it is complete.
+    ///
+    /// # Errors
+    /// grpc-go's status for a compressed or oversized message, as soon as its prefix has arrived.
+    pub fn take(&mut self) -> Result<Option<Bytes>, Status> {
+        let Some(([flag, length @ ..], rest)) = self.pending.split_first_chunk::<PREFIX_BYTES>()
+        else {
+            return Ok(None);
+        };
+        let (length, max) = (u32::from_be_bytes(*length) as usize, self.message_bytes_max);
+        if length > max {
+            let text = format!("grpc: received message larger than max ({length} vs. {max})");
+            return Err(Status::new(Code::ResourceExhausted, text));
+        }
+        if *flag != 0 {
+            let text = match flag {
+                1 => "grpc: compressed flag set with identity or empty encoding".into(),
+                _ => format!("grpc: received unexpected payload format {flag}"),
+            };
+            return Err(Status::new(Code::Internal, text));
+        }
+        if rest.len() < length {
+            return Ok(None);
+        }
+        self.pending.advance(PREFIX_BYTES);
+        Ok(Some(self.pending.split_to(length).freeze()))
+    }
+
+    /// Whether a message has begun but is not complete.
+    pub fn is_torn(&self) -> bool {
+        !self.pending.is_empty()
+    }
+}
+
+/// In the order of their numbers, from 1.
+const CODES: [Code; 16] = [
+    Code::Canceled,
+    Code::Unknown,
+    Code::InvalidArgument,
+    Code::DeadlineExceeded,
+    Code::NotFound,
+    Code::AlreadyExists,
+    Code::PermissionDenied,
+    Code::ResourceExhausted,
+    Code::FailedPrecondition,
+    Code::Aborted,
+    Code::OutOfRange,
+    Code::Unimplemented,
+    Code::Internal,
+    Code::Unavailable,
+    Code::DataLoss,
+    Code::Unauthenticated,
+];
+
+/// Adds the outcome of a call to its trailers.
+pub fn put_status(headers: &mut HeaderMap, result: Result<(), &Status>) {
+    let Err(status) = result else {
+        headers.insert(STATUS, HeaderValue::from_static("0"));
+        return;
+    };
+    headers.insert(STATUS, (status.code as u16).into());
+    let escape = |byte: u8| match byte {
+        b' '..=b'~' if byte != b'%' => char::from(byte).to_string(),
+        _ => format!("%{byte:02X}"),
+    };
+    if let Ok(text) = status.message.bytes().map(escape).collect::<String>().try_into() {
+        headers.insert(MESSAGE, text);
+    }
+}
+
+/// The outcome of a call, if these headers or trailers have one.
+pub fn status_of(headers: &HeaderMap) -> Option<Result<(), Status>> {
+    let number = headers.get(STATUS)?.to_str().ok()?;
+    if number == "0" {
+        return Some(Ok(()));
+    }
+    let at = number.parse::<usize>().ok().and_then(|number| number.checked_sub(1));
+    let code = at.and_then(|at| CODES.get(at)).copied().unwrap_or(Code::Unknown);
+    let text = headers.get(MESSAGE).map_or(&[][..], HeaderValue::as_bytes);
+    Some(Err(Status::new(code, unescape(text))))
+}
+
+/// Decodes `%XX`, and keeps a malformed escape as it is.
+fn unescape(mut text: &[u8]) -> String {
+    let mut bytes = Vec::with_capacity(text.len());
+    let digit = |byte: &u8| char::from(*byte).to_digit(16);
+    while let [first, rest @ ..] = text {
+        let escaped = match rest {
+            [high, low, ..] if *first == b'%' => digit(high).zip(digit(low)),
+            _ => None,
+        };
+        bytes.push(escaped.map_or(*first, |(high, low)| (high * 16 + low) as u8));
+        text = &rest[if escaped.is_some() { 2 } else { 0 }..];
+    }
+    String::from_utf8_lossy(&bytes).into_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::prelude::*;
+
+    #[test]
+    fn compressed_and_oversized_messages_are_refused_by_their_prefix() {
+        for (prefix, code) in
+            [([1, 0, 0, 0, 0], Code::Internal), ([0, 0, 0, 0, 11], Code::ResourceExhausted)]
+        {
+            let mut frames = Frames::new(10);
+            frames.add(&prefix);
+            assert_eq!(frames.take().map_err(|status| status.code), Err(code));
+        }
+    }
+
+    #[test]
+    fn a_malformed_escape_and_an_unknown_code_are_tolerated() {
+        let mut headers = HeaderMap::new();
+        headers.insert(STATUS, HeaderValue::from_static("99"));
+        headers.insert(MESSAGE, HeaderValue::from_static("a%20b%+1%zz%4"));
+        assert_eq!(status_of(&headers), Some(Err(Status::new(Code::Unknown, "a b%+1%zz%4"))));
+        assert_eq!(status_of(&HeaderMap::new()), None);
+    }
+
+    proptest! {
+        #[test]
+        fn messages_round_trip_with_any_chunking(
+            messages in prop::collection::vec(prop::collection::vec(any::<u8>(), 0..40), 0..8),
+            cut in 1usize..20,
+        ) {
+            let body: Vec<u8> = messages.iter().flat_map(|message| frame(message)).collect();
+            let mut frames = Frames::new(40);
+            let mut found: Vec<Vec<u8>> = Vec::new();
+            for piece in body.chunks(cut) {
+                frames.add(piece);
+                while let Some(message) = frames.take().expect("nothing is compressed") {
+                    found.push(message.to_vec());
+                }
+            }
+            prop_assert_eq!(found, messages);
+            prop_assert!(!frames.is_torn());
+        }
+
+        #[test]
+        fn arbitrary_bytes_never_panic(bytes in prop::collection::vec(any::<u8>(), 0..200)) {
+            let mut frames = Frames::new(usize::MAX);
+            frames.add(&bytes);
+            while let Ok(Some(_)) = frames.take() {}
+            unescape(&bytes);
+        }
+
+        #[test]
+        fn every_status_round_trips(at in 0usize..16, message in any::<String>()) {
+            let (status, mut headers) = (Status::new(CODES[at], message), HeaderMap::new());
+            put_status(&mut headers, Err(&status));
+            prop_assert_eq!(status_of(&headers), Some(Err(status)));
+        }
+    }
+}

@@ -1,0 +1,84 @@
+//! TLS with rustls, set up as etcd's `client/pkg/transport` sets up Go's `crypto/tls`.
+//!
+//! Left out: the cipher suites that rustls does not have (CBC, RC4, 3DES and RSA key exchange),
+//! verification of P-521 signatures and of X.509 version 1 certificates, and the system's CAs.
+
+mod client;
+mod errors;
+mod server;
+mod verify;
+
+pub use client::{ClientTls, Trust};
+pub use errors::go_error;
+pub use server::{Accepted, Rejection, ServerSettings, ServerTls};
+
+use std::sync::{Arc, Mutex};
+
+use rustls::crypto::{CryptoProvider, ring};
+use rustls::pki_types::pem::PemObject as _;
+use rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use rustls::sign::CertifiedKey;
+
+/// The ALPN names of HTTP/2 and HTTP/1.1.
+pub const H2: &[u8] = b"h2";
+pub const HTTP_1: &[u8] = b"http/1.1";
+
+#[allow(deprecated, reason = "ring has no post-quantum key exchange, which a lab does not need")]
+fn provider() -> CryptoProvider {
+    ring::default_provider()
+}
+
+/// A certificate and its key. Those from files are read again for every handshake, as in etcd, so
+/// that they can be renewed without a restart.
+#[derive(Debug)]
+pub struct Identity {
+    paths: Option<(String, String)>,
+    loaded: Mutex<Loaded>,
+}
+
+#[derive(Debug)]
+struct Loaded {
+    /// The certificates and the key as PEM.
+    files: (Vec<u8>, Vec<u8>),
+    key: Arc<CertifiedKey>,
+}
+
+impl Loaded {
+    fn parse(files: (Vec<u8>, Vec<u8>)) -> Result<Loaded, String> {
+        // `pki` knows Go's message for each defect, but not every kind of key.
+        let failed = || match pki::KeyPair::parse(&files.0, &files.1) {
+            Err(error) => error.to_string(),
+            Ok(_) => pki::Error::BadKey.to_string(),
+        };
+        let chain: Vec<_> = CertificateDer::pem_slice_iter(&files.0).flatten().collect();
+        let key = PrivateKeyDer::from_pem_slice(&files.1).map_err(|_| failed())?;
+        let key = CertifiedKey::from_der(chain, key, &provider()).map_err(|_| failed())?;
+        Ok(Loaded { key: Arc::new(key), files })
+    }
+}
+
+impl Identity {
+    /// Loads a pair from PEM. `paths` names the files that it came from, if they are to be followed.
+    ///
+    /// # Errors
+    /// Go's message for a malformed or mismatched pair.
+    pub fn new(
+        cert: &[u8],
+        key: &[u8],
+        paths: Option<(String, String)>,
+    ) -> Result<Identity, String> {
+        Ok(Identity { paths, loaded: Mutex::new(Loaded::parse((cert.into(), key.into()))?) })
+    }
+
+    fn current(&self) -> Result<Arc<CertifiedKey>, String> {
+        use etcdctl::Files as _;
+        let mut loaded = self.loaded.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
+        if let Some((cert, key)) = &self.paths {
+            let files = (crate::os::OsFiles.read_file(cert)?, crate::os::OsFiles.read_file(key)?);
+            if files != loaded.files {
+                *loaded = Loaded::parse(files)?;
+            }
+        }
+        Ok(loaded.key.clone())
+    }
+}

@@ -1,0 +1,51 @@
+//! The flags that have an effect only on real sockets and files.
+
+use crate::given::Given;
+use crate::system::Host;
+use crate::values::{duration_us, parse_integer};
+
+/// The native server obeys these, whatever `table` says for the simulation.
+pub(crate) const FLAGS: [&str; 6] = [
+    "client-crl-file",
+    "grpc-keepalive-interval",
+    "grpc-keepalive-timeout",
+    "max-concurrent-streams",
+    "peer-crl-file",
+    "unsafe-no-fsync",
+];
+
+/// Their values; the defaults in the simulation.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NativeFlags {
+    pub unsafe_no_fsync: bool,
+    /// The time after which the server pings a silent client; 0 is never.
+    pub keepalive_interval_us: u64,
+    pub keepalive_timeout_us: u64,
+    pub max_concurrent_streams: u32,
+    /// Empty for none.
+    pub client_crl_file: String,
+    pub peer_crl_file: String,
+}
+
+impl NativeFlags {
+    pub(crate) fn read(given: &Given) -> NativeFlags {
+        let simulated = Given::default();
+        let given = if given.host == Host::Native { given } else { &simulated };
+        let duration = |name: &str, default_us: u64| {
+            given.text(name).and_then(duration_us).map_or(default_us, |us| us.max(0) as u64)
+        };
+        let streams = given.text("max-concurrent-streams").and_then(parse_integer);
+        let text = |name: &str| given.text(name).unwrap_or_default().to_string();
+        NativeFlags {
+            unsafe_no_fsync: given.is_on("unsafe-no-fsync"),
+            keepalive_interval_us: duration("grpc-keepalive-interval", 7_200_000_000),
+            keepalive_timeout_us: duration("grpc-keepalive-timeout", 20_000_000),
+            max_concurrent_streams: streams
+                .and_then(|streams| u32::try_from(streams).ok())
+                .filter(|streams| *streams > 0)
+                .unwrap_or(u32::MAX),
+            client_crl_file: text("client-crl-file"),
+            peer_crl_file: text("peer-crl-file"),
+        }
+    }
+}

@@ -1,0 +1,112 @@
+//! The steps of `etcd` before it opens its data directory (`startEtcdOrProxyV2`).
+
+use std::collections::BTreeMap;
+
+use posix::Exit;
+use proto::{Profile, Release};
+
+use crate::flags::{EtcdFlags, FlagError, flag_names};
+use crate::log::Log;
+use crate::system::System;
+use crate::tls;
+
+/// Reads the arguments after the program's name and the environment, and opens the log.
+///
+/// # Errors
+/// The exit status, after `--help`, `--version` or the error has been printed.
+pub async fn configure<'s>(
+    system: &'s dyn System,
+    words: &[String],
+    env: &BTreeMap<String, String>,
+) -> Result<(EtcdFlags, Log<'s>), Exit> {
+    let read = |path: &str| system.files().read_file(path);
+    let flags = match EtcdFlags::parse_for((system.release(), system.host()), words, env, &read) {
+        Ok(flags) => flags,
+        Err(error) => return Err(Exit(report(system, error).await?)),
+    };
+    let log = match Log::open(system, &flags) {
+        Ok(log) => log,
+        Err(text) => return Err(Exit(report(system, FlagError::Early(text)).await?)),
+    };
+    log.greet().await?;
+    for note in &flags.notes {
+        log.note(note).await?;
+    }
+    if log.is_old() {
+        log.version(&flags).await?;
+    }
+    Ok((flags, log))
+}
+
+/// Logs the lines that follow the check of the data directory's contents.
+///
+/// # Errors
+/// The log's pipe is closed.
+pub async fn log_start(log: &Log<'_>, flags: &EtcdFlags) -> Result<(), Exit> {
+    tls::warn(log, flags).await?;
+    if !log.is_old() {
+        log.version(flags).await?;
+    }
+    Ok(())
+}
+
+/// Prints why no member starts, and returns the exit status.
+async fn report(system: &dyn System, error: FlagError) -> Result<i32, Exit> {
+    let (log, release) = (Log::of(system), system.release());
+    match error {
+        FlagError::Help => system.print(false, usage(release.profile)).await.map(|()| 0),
+        FlagError::Version => system.print(false, version(release)).await.map(|()| 0),
+        FlagError::Syntax(text) => system.print(true, format!("{text}\n{USAGE}")).await.map(|()| 2),
+        FlagError::Config(text) => log.unfit(&text, false).await.map(|()| 1),
+        FlagError::Early(text) => log.unfit(&text, true).await.map(|()| 1),
+        FlagError::Unadvertised => log.unadvertised().await.map(|()| 1),
+        FlagError::Shadowed(variable) => log.shadowed(&variable).await.map(|()| 1),
+        FlagError::Plain(text) => {
+            let is_panic = text.starts_with("panic");
+            if is_panic {
+                log.greet().await?;
+            }
+            let status = if is_panic { 2 } else { 1 };
+            system.print(true, text).await.map(|()| status)
+        }
+        FlagError::Absent(what) => {
+            system.print(true, format!("etcd: {what}: not in this lab\n")).await.map(|()| 1)
+        }
+    }
+}
+
+const USAGE: &str = "\
+Usage:
+
+  etcd [flags]
+    Start an etcd server.
+
+  etcd --version
+    Show the version of etcd.
+
+";
+
+/// The usage text, listing every flag of the release.
+fn usage(profile: Profile) -> String {
+    let flag = |(name, is_switch): (&str, bool)| match is_switch {
+        true => format!("  --{name}\n"),
+        false => format!("  --{name} VALUE\n"),
+    };
+    let flags: String = flag_names(profile).map(flag).collect();
+    format!("{USAGE}Flags:\n\n{flags}\n")
+}
+
+fn version(release: Release) -> String {
+    let go = match release.profile {
+        Profile::V3_3 => "go1.12.17",
+        Profile::V3_4 => "go1.19.8",
+        Profile::V3_5 => "go1.16.3",
+        Profile::V3_6 => "go1.26.8",
+        Profile::V3_7 => "go1.26.8",
+    };
+    format!(
+        "etcd Version: {}\nGit SHA: Not provided (use ./build instead of go build)\n\
+         Go Version: {go}\nGo OS/Arch: linux/amd64\n",
+        release
+    )
+}

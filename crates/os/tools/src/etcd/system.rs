@@ -1,0 +1,81 @@
+//! A process of a simulated machine as the host of `etcdmain`.
+
+use ::etcdctl::Files;
+use etcdmain::{Host, LocalFuture, LogOutput, System};
+use posix::{Exit, Fd, Kind, Process, WriteError};
+use proto::Release;
+
+use crate::go_files::{GoFiles, go_error};
+
+pub(super) struct Machine<'p> {
+    process: &'p Process,
+    files: GoFiles,
+}
+
+impl Machine<'_> {
+    pub(super) fn of(process: &Process) -> Machine<'_> {
+        Machine { process, files: GoFiles::of(process) }
+    }
+}
+
+impl System for Machine<'_> {
+    fn host(&self) -> Host {
+        Host::Simulated
+    }
+
+    fn release(&self) -> Release {
+        self.process.kernel.release()
+    }
+
+    fn wall_us(&self) -> u64 {
+        self.process.kernel.wall_us()
+    }
+
+    fn epoch_us(&self) -> u64 {
+        self.process.kernel.epoch_us()
+    }
+
+    fn seed(&self) -> u64 {
+        self.process.kernel.seed()
+    }
+
+    fn files(&self) -> &dyn Files {
+        &self.files
+    }
+
+    fn absolute(&self, path: &str) -> String {
+        self.process.path(path).into_text()
+    }
+
+    fn print(&self, stderr: bool, text: String) -> LocalFuture<'_, Result<(), Exit>> {
+        match stderr {
+            true => Box::pin(self.process.err(text)),
+            false => Box::pin(self.process.out(text)),
+        }
+    }
+
+    fn open_log(&self, path: &str) -> Result<Option<Box<dyn LogOutput>>, String> {
+        let process = self.process;
+        match process.files().create(&process.path(path), process.user).map_err(go_error)? {
+            Kind::File(file) => Ok(Some(Box::new(Output(Fd::file(&process.kernel, file, true))))),
+            _ => Ok(None),
+        }
+    }
+
+    fn standard_log(&self, stderr: bool) -> Option<Box<dyn LogOutput>> {
+        Some(Box::new(Output(self.process.io.get(if stderr { 2 } else { 1 })?)))
+    }
+}
+
+struct Output(Fd);
+
+impl LogOutput for Output {
+    fn write<'a>(&'a self, line: &'a str) -> LocalFuture<'a, Result<(), Exit>> {
+        Box::pin(async {
+            match self.0.write(line.as_bytes()).await {
+                Err(error @ WriteError::BrokenPipe) => Err(error.into()),
+                _ => Ok(()),
+            }
+        })
+    }
+}

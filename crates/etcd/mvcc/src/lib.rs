@@ -36,5 +36,7 @@ pub use rev::Revision;
 pub use rules::Rules;
 pub use store::{RangeOptions, RangeResult, Store};
 pub use tree_index::TreeIndex;
-pub use watch::{StreamId, WatchHub, WatchOptions, WatchProgress};
+pub use watch::{
+    Response, SharedEvents, StreamId, WatchHub, WatchOptions, WatchProgress, WatchResponses,
+};
 pub use write::{Change, WriteTxn};

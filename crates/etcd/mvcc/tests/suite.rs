@@ -9,5 +9,6 @@ mod tables;
 mod txn;
 mod txn_tables;
 mod watch;
+mod watch_backlog;
 mod watch_properties;
 mod watch_table;

@@ -1,6 +1,7 @@
 //! Routes calls and responses. This is the only module that knows all services.
 
 use bytes::Bytes;
+use mvcc::WatchResponses;
 use prost::Message as _;
 use proto::etcdserverpb::{
     InternalRaftRequest, LeaseKeepAliveRequest, LeaseTimeToLiveRequest, MemberPromoteRequest,
@@ -21,12 +22,12 @@ use super::publish::Publication;
 use super::reads::What;
 use super::tls::Listeners;
 use super::versions::{self, Versions};
-use super::watch::Watch;
+use super::watch::{EventEncoder, Watch};
 use super::{
     Answer, Caller, Disposition, auth, cluster, kv, lease, maintenance, malformed, range_stream,
     timeouts, unknown_method,
 };
-use crate::body::{Body, Header};
+use crate::body::Body;
 use crate::conf_change::Change;
 use crate::log::Duration;
 use crate::peer_message::PeerMessage;
@@ -157,19 +158,14 @@ impl Services {
     /// Sends the watch hub's pending responses with this member's header. Returns whether recipes
     /// have issued new requests, which must be handled in the same turn.
     pub(crate) fn send_watch_responses(&mut self, ctx: &mut ServiceContext<'_>) -> bool {
-        for (call, mut response) in self.watch.take() {
+        let WatchResponses { events, responses } = self.watch.hub.take_shared();
+        let mut encoder = EventEncoder::new(&events);
+        for (call, response) in responses {
             if self.recipes.is_open(call) {
-                self.recipes.watched(ctx, &mut self.watch, call, response);
+                self.recipes.watched(ctx, &mut self.watch, call, response.into_whole(&events));
                 continue;
             }
-            ctx.counters.watch_events += response.events.len() as u64;
-            let revision = response.header.take().map_or(0, |header| header.revision);
-            // etcd cancels a watch from a compacted revision with a header that has no revision.
-            let header = match response.compact_revision {
-                0 => Header::of_revision(revision),
-                _ => Header::Revision(0),
-            };
-            let message = ctx.with_header(Body::with(header, &response));
+            let message = encoder.encode(ctx, response);
             ctx.out.message(call, self.http.watched(call, message));
         }
         self.recipes.take_busy()

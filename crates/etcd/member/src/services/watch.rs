@@ -4,14 +4,16 @@
 //! Responses are sent at the end of the turn that produced them.
 
 use bytes::Bytes;
-use mvcc::{Change, WatchHub, WatchOptions};
-use prost::Message as _;
+use mvcc::{Change, Response, WatchHub, WatchOptions};
+use prost::{Message as _, encoding};
 use proto::etcdserverpb::watch_request::RequestUnion;
 use proto::etcdserverpb::{WatchCreateRequest, WatchRequest, WatchResponse};
+use proto::mvccpb::Event;
 use proto::{Metadata, Profile, Status};
 
 use super::context::ServiceContext;
 use super::malformed;
+use crate::body::{Body, Header};
 use crate::state::State;
 use crate::{CallId, MemberConfig, PlantedBug};
 
@@ -93,10 +95,61 @@ impl Watch {
     pub(super) fn sync(&mut self, ctx: &ServiceContext<'_>) {
         self.hub.sync(ctx.state.store(), ctx.now);
     }
+}
 
-    pub(super) fn take(&mut self) -> Vec<(CallId, WatchResponse)> {
-        self.hub.take()
+/// Encodes the responses of one turn, and each shared event only once.
+pub(super) struct EventEncoder<'e> {
+    events: &'e [Event],
+    /// Each event as a field of a response; empty until it is needed.
+    fields: Vec<Vec<u8>>,
+}
+
+/// The field numbers of `WatchResponse`.
+const HEADER_FIELD: u32 = 1;
+const WATCH_ID_FIELD: u32 = 2;
+const EVENTS_FIELD: u32 = 11;
+/// Room for a header and a watch ID.
+const HEAD_BYTES: usize = 64;
+
+impl EventEncoder<'_> {
+    pub(super) fn new(events: &[Event]) -> EventEncoder<'_> {
+        EventEncoder { events, fields: vec![Vec::new(); events.len()] }
     }
+
+    pub(super) fn encode(&mut self, ctx: &mut ServiceContext<'_>, response: Response) -> Bytes {
+        let shared = match response {
+            Response::Shared(shared) => shared,
+            Response::Whole(response) => return encode_whole(ctx, *response),
+        };
+        ctx.counters.watch_events += shared.events.len() as u64;
+        let mut size_bytes = HEAD_BYTES;
+        for at in &shared.events {
+            let field = &mut self.fields[*at];
+            if field.is_empty() {
+                field.reserve(encoding::message::encoded_len(EVENTS_FIELD, &self.events[*at]));
+                encoding::message::encode(EVENTS_FIELD, &self.events[*at], field);
+            }
+            size_bytes += field.len();
+        }
+        let mut bytes = Vec::with_capacity(size_bytes);
+        encoding::message::encode(HEADER_FIELD, &ctx.header(shared.rev), &mut bytes);
+        if shared.watch_id != 0 {
+            encoding::int64::encode(WATCH_ID_FIELD, &shared.watch_id, &mut bytes);
+        }
+        shared.events.iter().for_each(|at| bytes.extend_from_slice(&self.fields[*at]));
+        bytes.into()
+    }
+}
+
+fn encode_whole(ctx: &mut ServiceContext<'_>, mut response: WatchResponse) -> Bytes {
+    ctx.counters.watch_events += response.events.len() as u64;
+    let revision = response.header.take().map_or(0, |header| header.revision);
+    // etcd cancels a watch from a compacted revision with a header that has no revision.
+    let header = match response.compact_revision {
+        0 => Header::of_revision(revision),
+        _ => Header::Revision(0),
+    };
+    ctx.with_header(Body::with(header, &response))
 }
 
 /// The full error text if this client may not watch the range.

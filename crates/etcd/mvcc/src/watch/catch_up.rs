@@ -83,7 +83,7 @@ impl WatchHub {
         watcher.state = State::Compacted;
         let compact_revision = store.compact_rev();
         let response = WatchResponse { watch_id: who.1, canceled: true, compact_revision, ..at(0) };
-        self.out.push((who.0, response));
+        self.out.push(who.0, response);
         self.remember_cancelled(who, compact_revision);
         true
     }

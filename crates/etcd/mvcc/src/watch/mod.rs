@@ -17,6 +17,7 @@ mod blocked;
 mod catch_up;
 mod fragment;
 mod group;
+mod outbox;
 mod progress;
 mod send;
 
@@ -28,6 +29,8 @@ use proto::etcdserverpb::{ResponseHeader, WatchCreateRequest, WatchResponse};
 
 use crate::{Change, KeyRange, Store};
 use group::WatcherGroup;
+use outbox::{Outbox, Position};
+pub use outbox::{Response, SharedEvents, WatchResponses};
 pub use progress::WatchProgress;
 
 /// Identifies a watch stream on this member. The caller assigns IDs and never reuses one.
@@ -110,6 +113,7 @@ struct Watcher {
     /// Whether it had no event since the last progress report was due.
     idle: bool,
     state: State,
+    last_response: Option<Position>,
 }
 
 /// A watcher's sync state.
@@ -146,7 +150,7 @@ pub struct WatchHub {
     unsynced: VecDeque<WatcherId>,
     /// The revision up to which synced watchers have been notified.
     rev: i64,
-    out: Vec<(StreamId, WatchResponse)>,
+    out: Outbox,
     /// The last watchers that a compaction cancelled. Only [`WatchHub::watchers`] reads them.
     cancelled: VecDeque<WatchProgress>,
 }
@@ -161,7 +165,7 @@ impl WatchHub {
             synced: WatcherGroup::default(),
             unsynced: VecDeque::new(),
             rev: 0,
-            out: vec![],
+            out: Outbox::default(),
             cancelled: VecDeque::new(),
         }
     }
@@ -180,7 +184,7 @@ impl WatchHub {
         for watch_id in self.ids(stream) {
             self.remove((stream, watch_id));
         }
-        self.out.retain(|(to, _)| *to != stream);
+        self.out.drop_stream(stream);
     }
 
     /// A request to watch. `denied` is the full text of the status when the client may not read the
@@ -203,7 +207,7 @@ impl WatchHub {
         let canceled = refused.is_some();
         let cancel_reason = refused.unwrap_or_default();
         let response = WatchResponse { created: true, canceled, cancel_reason, ..at(store.rev()) };
-        self.out.push((stream, WatchResponse { watch_id, ..response }));
+        self.out.push(stream, WatchResponse { watch_id, ..response });
         if !canceled {
             self.insert((stream, watch_id), watcher(request, store.rev()));
         }
@@ -213,14 +217,19 @@ impl WatchHub {
     pub fn cancel(&mut self, store: &Store, stream: StreamId, watch_id: i64) {
         if self.remove((stream, watch_id)) {
             let response = WatchResponse { watch_id, canceled: true, ..at(store.rev()) };
-            self.out.push((stream, response));
+            self.out.push(stream, response);
         }
     }
 
-    /// Takes the pending responses, in order. The member fills in all header fields but the
-    /// revision.
+    /// Takes the pending responses.
+    pub fn take_shared(&mut self) -> WatchResponses {
+        self.out.take()
+    }
+
+    /// The same as whole messages, in order.
     pub fn take(&mut self) -> Vec<(StreamId, WatchResponse)> {
-        std::mem::take(&mut self.out)
+        let WatchResponses { events, responses } = self.take_shared();
+        responses.into_iter().map(|(to, response)| (to, response.into_whole(&events))).collect()
     }
 
     /// How many watchers there are; those that a compaction cancelled do not count.
@@ -349,6 +358,7 @@ fn watcher(request: &WatchCreateRequest, rev: i64) -> Watcher {
         fragment: request.fragment,
         progress_notify: request.progress_notify,
         idle: true,
+        last_response: None,
         state: if synced { State::Synced } else { State::Unsynced },
     }
 }

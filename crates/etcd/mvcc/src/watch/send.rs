@@ -18,16 +18,31 @@ impl WatchHub {
             self.synced.find(&change.kv.key, |who| hits.push((who, n)));
         }
         hits.sort_unstable();
-        // Many watchers may want the same earlier pair; it is looked up once.
-        let mut known: Vec<Option<Option<KeyValue>>> = vec![];
-        let mut prev = |n: usize| {
-            known.resize(changes.len(), None);
-            known[n].get_or_insert_with(|| store.previous_kv(&changes[n])).clone()
-        };
+        // The position of each change's event in the outbox, without and with the earlier pair.
+        let mut shared: Vec<[Option<usize>; 2]> = Vec::new();
+        let mut events = Vec::new();
         for of_one in hits.chunk_by(|a, b| a.0 == b.0) {
             let who = of_one[0].0;
-            if self.watchers.get(&who).is_some_and(|watcher| watcher.min_rev <= rev) {
-                self.send(who, rev, of_one.iter().map(|(_, n)| (*n, &changes[*n])), &mut prev);
+            let Some(watcher) = self.watchers.get_mut(&who).filter(|it| it.min_rev <= rev) else {
+                continue;
+            };
+            let own = of_one.iter().map(|(_, n)| (*n, &changes[*n]));
+            if watcher.fragment {
+                self.send(who, rev, own, |n| store.previous_kv(&changes[n]));
+                continue;
+            }
+            shared.resize(changes.len(), [None; 2]);
+            events.clear();
+            for (n, change) in own.filter(|(_, change)| watcher.wants(change)) {
+                events.push(*shared[n][usize::from(watcher.prev_kv)].get_or_insert_with(|| {
+                    let prev_kv = if watcher.prev_kv { store.previous_kv(change) } else { None };
+                    self.out.share(Event { prev_kv, ..change.clone().into_event() })
+                }));
+            }
+            if !events.is_empty() {
+                watcher.idle = false;
+                let position = self.out.push_shared(who, watcher.last_response, (rev, &events));
+                watcher.last_response = Some(position);
             }
         }
     }
@@ -42,7 +57,7 @@ impl WatchHub {
         let all_synced = !ids.is_empty() && ids.iter().all(reached);
         if open && (all_synced || !self.options.progress_when_synced) {
             let response = WatchResponse { watch_id: NO_WATCH, ..at(store.rev()) };
-            self.out.push((stream, response));
+            self.out.push(stream, response);
         }
     }
 
@@ -51,7 +66,7 @@ impl WatchHub {
     pub fn progress_of(&mut self, store: &Store, stream: StreamId, watch_id: i64) {
         self.align(store.rev());
         if self.has_reached(store.rev(), (stream, watch_id)) {
-            self.out.push((stream, WatchResponse { watch_id, ..at(store.rev()) }));
+            self.out.push(stream, WatchResponse { watch_id, ..at(store.rev()) });
         }
     }
 
@@ -100,9 +115,9 @@ impl WatchHub {
         let response = WatchResponse { watch_id: who.1, events, ..at(rev) };
         if watcher.fragment {
             let pieces = fragment::cut(response, self.options.max_request_bytes);
-            self.out.extend(pieces.into_iter().map(|piece| (who.0, piece)));
+            pieces.into_iter().for_each(|piece| self.out.push(who.0, piece));
         } else {
-            self.out.push((who.0, response));
+            self.out.push(who.0, response);
         }
     }
 

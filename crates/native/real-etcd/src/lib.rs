@@ -11,12 +11,14 @@
 #![deny(clippy::unwrap_used)]
 
 mod connection;
+mod load;
 mod message;
 mod real;
 mod solo;
 mod status;
 
 pub use connection::{Connection, Receiver, Sender};
+pub use load::{Measured, measure};
 pub use message::{Frames, frame};
 pub use real::{ETCD_VARIABLE, RealCluster, RealMember, find_etcd, scratch_dir};
 pub use solo::{Files, Solo};

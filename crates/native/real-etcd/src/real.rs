@@ -45,12 +45,25 @@ impl RealCluster {
     /// # Errors
     /// An I/O error, or the tail of the members' logs if they fail to start.
     pub async fn start(program: &Path, members: usize, flags: &[&str]) -> io::Result<RealCluster> {
+        RealCluster::start_in(&memory_disk(), program, members, flags).await
+    }
+
+    /// The same, with the members' files in a new directory below `base`.
+    ///
+    /// # Errors
+    /// As [`RealCluster::start`].
+    pub async fn start_in(
+        base: &Path,
+        program: &Path,
+        members: usize,
+        flags: &[&str],
+    ) -> io::Result<RealCluster> {
         let ports = free_ports(2 * members)?;
         let (clients, peers) = ports.split_at(members);
         let mut cluster = RealCluster {
             members: Vec::new(),
             endpoints: clients.iter().map(|port| format!("127.0.0.1:{port}")).collect(),
-            dir: fresh_dir()?,
+            dir: fresh_dir(base)?,
             version: String::new(),
         };
         let initial: Vec<String> = (1..)
@@ -91,6 +104,11 @@ impl RealCluster {
     /// The resident memory of each member in bytes, if the OS reports it.
     pub fn resident_bytes(&self) -> Vec<u64> {
         self.members.iter().filter_map(|member| resident_bytes(member.id())).collect()
+    }
+
+    /// The CPU time that all members have used so far; zero if the OS does not report it.
+    pub fn cpu_time(&self) -> Duration {
+        self.members.iter().filter_map(|member| cpu_time(member.id())).sum()
     }
 
     async fn until_led(&mut self) -> Result<String, Status> {
@@ -222,7 +240,7 @@ impl Drop for RealMember {
 /// # Errors
 /// An I/O error.
 pub fn scratch_dir() -> io::Result<PathBuf> {
-    fresh_dir()
+    fresh_dir(&memory_disk())
 }
 
 async fn status(endpoint: &str) -> Result<StatusResponse, Status> {
@@ -249,6 +267,13 @@ fn resident_bytes(pid: u32) -> Option<u64> {
     line.trim().strip_suffix("kB")?.trim().parse::<u64>().ok().map(|kib| kib * 1024)
 }
 
+/// User and system time from `/proc`, which counts in hundredths of a second.
+fn cpu_time(pid: u32) -> Option<Duration> {
+    let stat = fs::read_to_string(format!("/proc/{pid}/stat")).ok()?;
+    let fields = stat.rsplit_once(") ")?.1.split(' ').skip(11).take(2);
+    Some(Duration::from_millis(10 * fields.filter_map(|it| it.parse::<u64>().ok()).sum::<u64>()))
+}
+
 /// Currently free ports. All stay bound until the last is chosen, so that they are distinct.
 fn free_ports(count: usize) -> io::Result<Vec<u16>> {
     let held: Vec<TcpListener> =
@@ -256,11 +281,14 @@ fn free_ports(count: usize) -> io::Result<Vec<u16>> {
     held.iter().map(|listener| Ok(listener.local_addr()?.port())).collect()
 }
 
-fn fresh_dir() -> io::Result<PathBuf> {
+fn memory_disk() -> PathBuf {
+    let memory = Path::new(MEMORY_DISK);
+    if memory.is_dir() { memory.to_owned() } else { std::env::temp_dir() }
+}
+
+fn fresh_dir(base: &Path) -> io::Result<PathBuf> {
     static NEXT: AtomicU32 = AtomicU32::new(0);
     let number = NEXT.fetch_add(1, Ordering::Relaxed);
-    let memory = Path::new(MEMORY_DISK);
-    let base = if memory.is_dir() { memory.to_owned() } else { std::env::temp_dir() };
     let dir = base.join(format!("etcd-lab-real-{}-{number}", std::process::id()));
     let _ = fs::remove_dir_all(&dir);
     fs::create_dir_all(&dir)?;

@@ -3,6 +3,7 @@
 //! A benchmark is a function in [`REGISTRY`] that returns rows. No thresholds are checked.
 
 mod beside;
+mod processes;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -43,13 +44,18 @@ fn rows_of(text: &str, before_mode: &str) -> Vec<Row> {
 type Measure = fn(&Workspace) -> Result<Vec<Row>>;
 
 /// Every benchmark's name, description and function.
-const REGISTRY: [(&str, &str, Measure); 11] = [
+const REGISTRY: [(&str, &str, Measure); 12] = [
     ("native", "throughput and simulation in one process", native),
     ("browser", "the built page in headless Chromium", browser),
     ("kubernetes", "the scene kubeadm in the page: its start, load, memory and writes", kubernetes),
     ("idle", "the CPU use of an untouched page and of a hidden tab", idle),
     ("seeking", "seeks, checkpoint memory, reloads, links and Reset step", seeking),
     ("beside-etcd", "loads on real etcd, natively and in the browser, in turns", beside::measure),
+    (
+        "processes",
+        "three of our processes beside three of etcd 3.7, with syncs",
+        processes::measure,
+    ),
     ("files", "snapshot, restore and restart with 100,000 keys, beside real etcd", files),
     ("inspect", "the time and memory to open snapshots of 100 MB and 1 GB", inspect),
     ("transfer", "bytes of the release build", transfer),

@@ -1,0 +1,25 @@
+//! `cargo xtask bench processes`: three processes of `etcd-lab etcd` beside three of real etcd 3.7.
+//!
+//! Their files are below the target directory, so that both sync to the same real disk.
+
+use std::fs;
+use std::process::{Command, Stdio};
+
+use anyhow::Result;
+
+use super::{Row, rows_of};
+use crate::process::{cargo, output};
+use crate::upstream::programs::{our_program, real_etcd};
+use crate::workspace::Workspace;
+
+pub(super) fn measure(workspace: &Workspace) -> Result<Vec<Row>> {
+    let (real, dir) = (real_etcd(workspace)?, workspace.scratch("bench-processes"));
+    let _ = fs::remove_dir_all(&dir);
+    fs::create_dir_all(&dir)?;
+    let ours = dir.join("etcd");
+    output(Command::new("ln").arg("-s").arg(our_program(workspace)?).arg(&ours))?;
+    let mut command = cargo(&workspace.root);
+    command.args(["run", "--quiet", "--release", "--package", "real-etcd"]);
+    command.args(["--bin", "processes-bench", "--"]).args([ours, real, dir]);
+    Ok(rows_of(&output(command.stderr(Stdio::inherit()))?, ""))
+}

@@ -111,7 +111,7 @@ fn methods(files: &[prost_types::FileDescriptorProto]) -> Result<String> {
 }
 
 /// The packages that also have a JSON encoding: the client API, without the internal log messages.
-const IN_JSON: [&str; 3] = ["etcdserverpb", "mvccpb", "authpb"];
+const IN_JSON: [&str; 5] = ["etcdserverpb", "mvccpb", "authpb", "v3lockpb", "v3electionpb"];
 
 /// Generates the tables for JSON encoding: message fields, enum names, and each method's request
 /// and response types.

@@ -161,8 +161,8 @@ fn hash_kv(ctx: &ServiceContext<'_>, request: HashKvRequest) -> Result<Body, Sta
     Ok(Body::new(&response))
 }
 
-/// Streams the database in chunks, each with the number of remaining bytes, then its SHA-256.
-pub(super) fn send_database(ctx: &mut ServiceContext<'_>, call: CallId) -> Result<(), Status> {
+/// The Snapshot messages: database chunks, each with the number of remaining bytes, then its SHA-256.
+pub(super) fn snapshot(ctx: &mut ServiceContext<'_>) -> Result<Vec<Bytes>, Status> {
     let file = ctx.state.database(|index| ctx.raft.at(index));
     let file = file.map_err(|e| Status::new(Code::Internal, e))?;
     let version = match ctx.flags.profile >= Profile::V3_6 {
@@ -172,25 +172,18 @@ pub(super) fn send_database(ctx: &mut ServiceContext<'_>, call: CallId) -> Resul
     ctx.out.log(LogMessage::DatabaseSent, &[&file.len()]);
     ctx.counters.backend_snapshot.observe(0);
     let sum = Bytes::copy_from_slice(&Sha256::digest(&file));
-    let mut rest = file;
+    let (mut rest, mut pieces) = (file, Vec::new());
     while !rest.is_empty() {
         let blob = rest.split_to(rest.len().min(limits::SNAPSHOT_CHUNK_BYTES));
-        send_piece(ctx, call, rest.len() as u64, blob, &version);
+        pieces.push(piece(rest.len() as u64, blob, &version));
     }
-    send_piece(ctx, call, 0, sum, &version);
-    Ok(())
+    pieces.push(piece(0, sum, &version));
+    Ok(pieces)
 }
 
-fn send_piece(
-    ctx: &mut ServiceContext<'_>,
-    call: CallId,
-    remaining_bytes: u64,
-    blob: Bytes,
-    version: &str,
-) {
+fn piece(remaining_bytes: u64, blob: Bytes, version: &str) -> Bytes {
     let version = version.to_string();
-    let piece = SnapshotResponse { header: None, remaining_bytes, blob, version };
-    ctx.out.message(call, piece.encode_to_vec().into());
+    SnapshotResponse { header: None, remaining_bytes, blob, version }.encode_to_vec().into()
 }
 
 /// Hashes the whole backend, except fields that legitimately differ between members.

@@ -172,6 +172,7 @@ impl Services {
             let message = ctx.with_header(Body::with(header, &response));
             ctx.out.message(call, self.http.watched(call, message));
         }
+        self.send_recipe_outputs(ctx);
         self.recipes.take_busy()
     }
 }

@@ -13,7 +13,7 @@ use proto::{Code, Metadata, Profile, Status, error, method};
 
 use super::clients::Kind;
 use super::context::ServiceContext;
-use super::maintenance::send_database;
+use super::maintenance::snapshot;
 use super::proposals::Recipient;
 use super::routes::Services;
 use super::{Caller, decode, range_stream, unknown_method};
@@ -42,13 +42,8 @@ impl Services {
         if let Kind::Http { .. } = kind {
             return ctx.clients.streams.insert(call, metadata, kind);
         }
-        // Since 3.5 a learner serves Snapshot.
-        let gives = matches!(kind, Kind::Snapshot) && ctx.flags.profile >= Profile::V3_5;
-        if ctx.is_learner() && !gives {
-            return ctx.reply(call, Err(ctx.not_for_learners()));
-        }
-        if metadata.require_leader && ctx.raft.leader().is_none() {
-            return ctx.reply(call, Err(error::no_leader()));
+        if let Err(status) = admit_stream(ctx, matches!(kind, Kind::Snapshot), &metadata) {
+            return ctx.reply(call, Err(status));
         }
         if matches!(kind, Kind::Watch) {
             self.watch.open(ctx, call);
@@ -63,8 +58,14 @@ impl Services {
             Kind::Snapshot => {
                 let metadata = stream.metadata.clone();
                 ctx.clients.streams.remove(call);
-                let sent = ctx.check_root(&metadata).and_then(|()| send_database(ctx, call));
-                return ctx.reply(call, sent.map(|()| Bytes::new()));
+                let pieces = ctx.check_root(&metadata).and_then(|()| snapshot(ctx));
+                let sent = pieces.map(|pieces| {
+                    for piece in pieces {
+                        ctx.out.message(call, piece);
+                    }
+                    Bytes::new()
+                });
+                return ctx.reply(call, sent);
             }
             Kind::Range => {
                 let (to, metadata) = (Recipient::RangeStream(call), stream.metadata.clone());
@@ -83,7 +84,8 @@ impl Services {
             Kind::Observe { asked } => {
                 *asked = true;
                 let metadata = stream.metadata.clone();
-                self.recipes.observe(ctx, &mut self.watch, call, metadata, message)
+                let caller = Caller { to: Recipient::Call(call), metadata: &metadata };
+                self.recipes.observe(ctx, &mut self.watch, caller, message)
             }
             Kind::KeepAlive { queue, .. } => match decode::<LeaseKeepAliveRequest>(message) {
                 Ok(request) => {
@@ -189,4 +191,21 @@ impl Services {
             Some(Kind::KeepAlive { .. } | Kind::Snapshot | Kind::Range) | None => {}
         }
     }
+}
+
+/// The checks of etcd's stream interceptor.
+pub(super) fn admit_stream(
+    ctx: &ServiceContext<'_>,
+    is_snapshot: bool,
+    metadata: &Metadata,
+) -> Result<(), Status> {
+    // Since 3.5 a learner serves Snapshot.
+    let is_for_learners = is_snapshot && ctx.flags.profile >= Profile::V3_5;
+    if ctx.is_learner() && !is_for_learners {
+        return Err(ctx.not_for_learners());
+    }
+    if metadata.require_leader && ctx.raft.leader().is_none() {
+        return Err(error::no_leader());
+    }
+    Ok(())
 }

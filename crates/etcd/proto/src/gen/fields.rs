@@ -477,6 +477,55 @@ pub(crate) const MESSAGES: &[Message] = &[
     ] },
     Message { name: "etcdserverpb.EmptyResponse", fields: &[
     ] },
+    Message { name: "v3lockpb.LockRequest", fields: &[
+        Field { name: "name", number: 1, is_repeated: false, kind: Kind::Bytes },
+        Field { name: "lease", number: 2, is_repeated: false, kind: Kind::Int64 },
+    ] },
+    Message { name: "v3lockpb.LockResponse", fields: &[
+        Field { name: "header", number: 1, is_repeated: false, kind: Kind::Message("etcdserverpb.ResponseHeader") },
+        Field { name: "key", number: 2, is_repeated: false, kind: Kind::Bytes },
+    ] },
+    Message { name: "v3lockpb.UnlockRequest", fields: &[
+        Field { name: "key", number: 1, is_repeated: false, kind: Kind::Bytes },
+    ] },
+    Message { name: "v3lockpb.UnlockResponse", fields: &[
+        Field { name: "header", number: 1, is_repeated: false, kind: Kind::Message("etcdserverpb.ResponseHeader") },
+    ] },
+    Message { name: "v3electionpb.CampaignRequest", fields: &[
+        Field { name: "name", number: 1, is_repeated: false, kind: Kind::Bytes },
+        Field { name: "lease", number: 2, is_repeated: false, kind: Kind::Int64 },
+        Field { name: "value", number: 3, is_repeated: false, kind: Kind::Bytes },
+    ] },
+    Message { name: "v3electionpb.CampaignResponse", fields: &[
+        Field { name: "header", number: 1, is_repeated: false, kind: Kind::Message("etcdserverpb.ResponseHeader") },
+        Field { name: "leader", number: 2, is_repeated: false, kind: Kind::Message("v3electionpb.LeaderKey") },
+    ] },
+    Message { name: "v3electionpb.LeaderKey", fields: &[
+        Field { name: "name", number: 1, is_repeated: false, kind: Kind::Bytes },
+        Field { name: "key", number: 2, is_repeated: false, kind: Kind::Bytes },
+        Field { name: "rev", number: 3, is_repeated: false, kind: Kind::Int64 },
+        Field { name: "lease", number: 4, is_repeated: false, kind: Kind::Int64 },
+    ] },
+    Message { name: "v3electionpb.LeaderRequest", fields: &[
+        Field { name: "name", number: 1, is_repeated: false, kind: Kind::Bytes },
+    ] },
+    Message { name: "v3electionpb.LeaderResponse", fields: &[
+        Field { name: "header", number: 1, is_repeated: false, kind: Kind::Message("etcdserverpb.ResponseHeader") },
+        Field { name: "kv", number: 2, is_repeated: false, kind: Kind::Message("mvccpb.KeyValue") },
+    ] },
+    Message { name: "v3electionpb.ResignRequest", fields: &[
+        Field { name: "leader", number: 1, is_repeated: false, kind: Kind::Message("v3electionpb.LeaderKey") },
+    ] },
+    Message { name: "v3electionpb.ResignResponse", fields: &[
+        Field { name: "header", number: 1, is_repeated: false, kind: Kind::Message("etcdserverpb.ResponseHeader") },
+    ] },
+    Message { name: "v3electionpb.ProclaimRequest", fields: &[
+        Field { name: "leader", number: 1, is_repeated: false, kind: Kind::Message("v3electionpb.LeaderKey") },
+        Field { name: "value", number: 2, is_repeated: false, kind: Kind::Bytes },
+    ] },
+    Message { name: "v3electionpb.ProclaimResponse", fields: &[
+        Field { name: "header", number: 1, is_repeated: false, kind: Kind::Message("etcdserverpb.ResponseHeader") },
+    ] },
 ];
 pub(crate) const ENUMS: &[(&str, &[(&str, i32)])] = &[
     ("authpb.Permission.Type", &[("READ", 0), ("WRITE", 1), ("READWRITE", 2), ]),
@@ -533,4 +582,11 @@ pub(crate) const METHODS: &[(&str, &str, &str)] = &[
     ("/etcdserverpb.Auth/RoleDelete", "etcdserverpb.AuthRoleDeleteRequest", "etcdserverpb.AuthRoleDeleteResponse"),
     ("/etcdserverpb.Auth/RoleGrantPermission", "etcdserverpb.AuthRoleGrantPermissionRequest", "etcdserverpb.AuthRoleGrantPermissionResponse"),
     ("/etcdserverpb.Auth/RoleRevokePermission", "etcdserverpb.AuthRoleRevokePermissionRequest", "etcdserverpb.AuthRoleRevokePermissionResponse"),
+    ("/v3lockpb.Lock/Lock", "v3lockpb.LockRequest", "v3lockpb.LockResponse"),
+    ("/v3lockpb.Lock/Unlock", "v3lockpb.UnlockRequest", "v3lockpb.UnlockResponse"),
+    ("/v3electionpb.Election/Campaign", "v3electionpb.CampaignRequest", "v3electionpb.CampaignResponse"),
+    ("/v3electionpb.Election/Proclaim", "v3electionpb.ProclaimRequest", "v3electionpb.ProclaimResponse"),
+    ("/v3electionpb.Election/Leader", "v3electionpb.LeaderRequest", "v3electionpb.LeaderResponse"),
+    ("/v3electionpb.Election/Observe", "v3electionpb.LeaderRequest", "v3electionpb.LeaderResponse"),
+    ("/v3electionpb.Election/Resign", "v3electionpb.ResignRequest", "v3electionpb.ResignResponse"),
 ];

@@ -75,8 +75,15 @@ trait Recipe {
     fn abandoned(&self) -> Option<Ask>;
 }
 
+/// A recipe's output for a caller that uses the HTTP gateway.
+pub(super) enum GatewayOutput {
+    Message(Bytes),
+    End(Result<Bytes, Status>),
+}
+
 struct Open {
     metadata: Metadata,
+    is_from_gateway: bool,
     recipe: Box<dyn Recipe + Send>,
 }
 
@@ -86,6 +93,7 @@ pub(super) struct Recipes {
     open: BTreeMap<CallId, Open>,
     /// A request was issued since the last `take_busy`.
     busy: bool,
+    gateway_outputs: Vec<(CallId, GatewayOutput)>,
 }
 
 impl Recipes {
@@ -96,6 +104,10 @@ impl Recipes {
     /// Whether any recipe has issued a request since the last call.
     pub(super) fn take_busy(&mut self) -> bool {
         std::mem::take(&mut self.busy)
+    }
+
+    pub(super) fn take_gateway_outputs(&mut self) -> Vec<(CallId, GatewayOutput)> {
+        std::mem::take(&mut self.gateway_outputs)
     }
 }
 
@@ -118,8 +130,7 @@ impl Recipes {
             method::election::RESIGN => Box::new(once::Once::resign(decode(body)?)?),
             _ => return Err(unknown_method(method)),
         };
-        let Recipient::Call(call) = caller.to else { return Err(unknown_method(method)) };
-        self.begin(ctx, watch, call, caller.metadata.clone(), recipe);
+        self.begin(ctx, watch, caller, method, recipe)?;
         Ok(Disposition::Wait)
     }
 
@@ -128,26 +139,30 @@ impl Recipes {
         &mut self,
         ctx: &mut ServiceContext<'_>,
         watch: &mut Watch,
-        call: CallId,
-        metadata: Metadata,
+        caller: Caller<'_>,
         request: Bytes,
     ) -> Result<(), Status> {
         let recipe = Box::new(observe::Observe::new(decode(request)?));
-        self.begin(ctx, watch, call, metadata, recipe);
-        Ok(())
+        self.begin(ctx, watch, caller, method::election::OBSERVE, recipe)
     }
 
     fn begin(
         &mut self,
         ctx: &mut ServiceContext<'_>,
         watch: &mut Watch,
-        call: CallId,
-        metadata: Metadata,
+        caller: Caller<'_>,
+        method: &str,
         mut recipe: Box<dyn Recipe + Send>,
-    ) {
+    ) -> Result<(), Status> {
+        let (call, is_from_gateway) = match caller.to {
+            Recipient::Call(call) => (call, false),
+            Recipient::Http(call) => (call, true),
+            _ => return Err(unknown_method(method)),
+        };
         let next = recipe.start();
-        self.open.insert(call, Open { metadata, recipe });
+        self.open.insert(call, Open { metadata: caller.metadata.clone(), is_from_gateway, recipe });
         self.follow(ctx, watch, call, next);
+        Ok(())
     }
 
     pub(super) fn answered(
@@ -226,6 +241,13 @@ impl Recipes {
                 Next::Watch(create) => {
                     watch.replace(ctx, call, &open.metadata, &create);
                     self.busy = true;
+                }
+                Next::StreamMessage(message) if open.is_from_gateway => {
+                    self.gateway_outputs.push((call, GatewayOutput::Message(message)));
+                }
+                Next::End { result, .. } if open.is_from_gateway => {
+                    self.end(watch, call);
+                    self.gateway_outputs.push((call, GatewayOutput::End(result)));
                 }
                 Next::StreamMessage(message) => ctx.out.message(call, message),
                 Next::End { result, index } => {

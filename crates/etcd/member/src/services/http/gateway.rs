@@ -1,7 +1,7 @@
 //! The gRPC gateway: `POST /v3/kv/put` and similar, in JSON (`embed/serve.go` and grpc-gateway).
 //!
-//! Each request is converted to a gRPC call, and its response back to JSON. A watch runs until its
-//! client disconnects. Left out, with an explicit error: locks, elections and snapshots.
+//! Each request is converted to a gRPC call, and its response back to JSON. A stream is sent as
+//! one line per message.
 
 use bytes::Bytes;
 use prost::Message as _;
@@ -9,16 +9,19 @@ use proto::http::{Request, header};
 use proto::json::{self, BadValue};
 use proto::{Code, Metadata, Profile, Status, method};
 
-use super::{HttpResponse, Pending};
+use super::{Http, HttpResponse, Pending};
 use crate::CallId;
 use crate::services::clients::Kind;
+use crate::services::concurrency::GatewayOutput;
 use crate::services::context::ServiceContext;
+use crate::services::maintenance::snapshot;
 use crate::services::proposals::Recipient;
 use crate::services::routes::Services;
+use crate::services::streams::admit_stream;
 use crate::services::{Caller, Disposition};
 
 /// Paths below `/v3/`, each with its gRPC method and the release that introduced it.
-const PATHS: [(&str, &str, Profile); 44] = [
+const PATHS: [(&str, &str, Profile); 51] = [
     ("kv/range", method::kv::RANGE, Profile::V3_3),
     ("kv/put", method::kv::PUT, Profile::V3_3),
     ("kv/deleterange", method::kv::DELETE_RANGE, Profile::V3_3),
@@ -63,16 +66,13 @@ const PATHS: [(&str, &str, Profile); 44] = [
     ("auth/role/delete", method::auth::ROLE_DELETE, Profile::V3_3),
     ("auth/role/grant", method::auth::ROLE_GRANT_PERMISSION, Profile::V3_3),
     ("auth/role/revoke", method::auth::ROLE_REVOKE_PERMISSION, Profile::V3_3),
-];
-
-/// Paths that etcd's gateway serves and the lab does not.
-const ABSENT: [&str; 6] = [
-    "lock/lock",
-    "lock/unlock",
-    "election/campaign",
-    "election/leader",
-    "election/observe",
-    "maintenance/snapshot",
+    ("lock/lock", method::lock::LOCK, Profile::V3_3),
+    ("lock/unlock", method::lock::UNLOCK, Profile::V3_3),
+    ("election/campaign", method::election::CAMPAIGN, Profile::V3_3),
+    ("election/proclaim", method::election::PROCLAIM, Profile::V3_3),
+    ("election/leader", method::election::LEADER, Profile::V3_3),
+    ("election/observe", method::election::OBSERVE, Profile::V3_3),
+    ("election/resign", method::election::RESIGN, Profile::V3_3),
 ];
 
 /// The path below this release's gateway prefix; `None` if the target is not for the gateway.
@@ -125,6 +125,9 @@ impl Services {
         if method == method::watch::WATCH {
             return self.watch_in_json(ctx, call, metadata, request);
         }
+        if [method::maintenance::SNAPSHOT, method::election::OBSERVE].contains(&method) {
+            return self.stream_in_json(ctx, call, output, Asked { method, request, metadata });
+        }
         let wraps = method == method::lease::LEASE_KEEP_ALIVE;
         self.http.pending.insert(call, Pending::Gateway { output, wraps });
         let to = Recipient::Http(call);
@@ -133,6 +136,53 @@ impl Services {
             false => self.dispatch(ctx, Caller { to, metadata: &metadata }, method, request),
         };
         self.deliver(ctx, to, answer);
+    }
+
+    /// Starts a snapshot or an election's observer.
+    fn stream_in_json(
+        &mut self,
+        ctx: &mut ServiceContext<'_>,
+        call: CallId,
+        output: &'static str,
+        Asked { method, request, metadata }: Asked,
+    ) {
+        self.http.pending.insert(call, Pending::GatewayStream { output, has_head: false });
+        let is_snapshot = method == method::maintenance::SNAPSHOT;
+        let admitted = match ctx.clients.streams.is_http(call) {
+            true => admit_stream(ctx, is_snapshot, &metadata),
+            false => Err(Status::new(
+                Code::Unimplemented,
+                "a stream in a single response: not in this lab",
+            )),
+        };
+        if is_snapshot {
+            let pieces =
+                admitted.and_then(|()| ctx.check_root(&metadata)).and_then(|()| snapshot(ctx));
+            let sent = pieces.map(|pieces| {
+                for piece in pieces {
+                    self.http.gateway_message(ctx, call, &piece);
+                }
+                Bytes::new()
+            });
+            return self.http.gateway_end(ctx, call, sent);
+        }
+        let to = Recipient::Http(call);
+        let started = admitted.and_then(|()| {
+            self.recipes.observe(ctx, &mut self.watch, Caller { to, metadata: &metadata }, request)
+        });
+        if let Err(status) = started {
+            self.http.gateway_end(ctx, call, Err(status));
+        }
+    }
+
+    /// Passes the output of locks and elections to the gateway calls that started them.
+    pub(in crate::services) fn send_recipe_outputs(&mut self, ctx: &mut ServiceContext<'_>) {
+        for (call, output) in self.recipes.take_gateway_outputs() {
+            match output {
+                GatewayOutput::Message(message) => self.http.gateway_message(ctx, call, &message),
+                GatewayOutput::End(result) => self.http.gateway_end(ctx, call, result),
+            }
+        }
     }
 
     /// Sends the response head now, then one line per watch response.
@@ -151,7 +201,7 @@ impl Services {
             let page = refusal(ctx.flags.profile, &status);
             return self.http.respond(ctx, call, page);
         }
-        let head = HttpResponse::json(200, "").with("Transfer-Encoding", "chunked").of_grpc();
+        let head = HttpResponse::json(200, "").chunked().of_grpc();
         ctx.out.message(call, head.finish(self.http.origin(call)).encode_to_vec().into());
         self.watch.open(ctx, call);
         ctx.clients.streams.insert(call, metadata, Kind::Watch);
@@ -163,10 +213,92 @@ impl Services {
     }
 }
 
+impl Http {
+    /// Sends a stream's message. The response head waits for the first one, because an error
+    /// before it sets the HTTP status.
+    fn gateway_message(&mut self, ctx: &mut ServiceContext<'_>, call: CallId, message: &[u8]) {
+        let Some(Pending::GatewayStream { output, has_head }) = self.pending.get_mut(&call) else {
+            return;
+        };
+        let line = result_line(output, message);
+        if !std::mem::replace(has_head, true) {
+            let head = HttpResponse::json(200, "").chunked().of_grpc();
+            ctx.out.message(call, head.finish(self.origin(call)).encode_to_vec().into());
+        }
+        ctx.out.message(call, line);
+    }
+
+    /// Ends a stream, or answers a call with a response that already has its header.
+    fn gateway_end(
+        &mut self,
+        ctx: &mut ServiceContext<'_>,
+        call: CallId,
+        result: Result<Bytes, Status>,
+    ) {
+        let profile = ctx.flags.profile;
+        let page = match (self.pending.get(&call), result) {
+            (Some(Pending::Gateway { output, .. }), result) => {
+                answered(profile, output, false, result)
+            }
+            (Some(Pending::GatewayStream { has_head: true, .. }), result) => {
+                if let Err(status) = result {
+                    ctx.out.message(call, stream_error(profile, &status).body.into());
+                }
+                return self.end_stream(ctx, call);
+            }
+            (Some(Pending::GatewayStream { .. }), Err(status)) => stream_error(profile, &status),
+            // grpc-gateway 2 sets the content type with the first message.
+            (Some(Pending::GatewayStream { .. }), Ok(_)) if profile >= Profile::V3_6 => {
+                HttpResponse { status: 200, ..HttpResponse::default() }.chunked()
+            }
+            (Some(Pending::GatewayStream { .. }), Ok(_)) => HttpResponse::json(200, "").chunked(),
+            _ => return,
+        };
+        self.respond(ctx, call, page);
+    }
+}
+
 /// Encodes a watch response as a JSON line.
 pub(super) fn watched(message: &[u8]) -> Bytes {
-    let json = json::from_bytes("etcdserverpb.WatchResponse", message).unwrap_or_default();
+    result_line("etcdserverpb.WatchResponse", message)
+}
+
+fn result_line(output: &str, message: &[u8]) -> Bytes {
+    let json = json::from_bytes(output, message).unwrap_or_default();
     format!("{{\"result\":{json}}}\n").into()
+}
+
+/// The status that ends a stream, in the format of the release's grpc-gateway.
+fn stream_error(profile: Profile, status: &Status) -> HttpResponse {
+    let HttpResponse { status: http, body, .. } = refusal(profile, status);
+    let error = match profile >= Profile::V3_6 {
+        true => body,
+        false => format!(
+            "{{\"grpc_code\":{},\"http_code\":{http},\"message\":{},\"http_status\":\"{}\"}}",
+            status.code as i32,
+            v2store::json_string(&status.message),
+            status_text(http)
+        ),
+    };
+    HttpResponse::json(http, format!("{{\"error\":{error}}}\n")).chunked()
+}
+
+/// Go's `http.StatusText` for the statuses of [`refusal`].
+fn status_text(http: u32) -> &'static str {
+    match http {
+        400 => "Bad Request",
+        401 => "Unauthorized",
+        403 => "Forbidden",
+        404 => "Not Found",
+        408 => "Request Timeout",
+        409 => "Conflict",
+        412 => "Precondition Failed",
+        429 => "Too Many Requests",
+        501 => "Not Implemented",
+        503 => "Service Unavailable",
+        504 => "Gateway Timeout",
+        _ => "Internal Server Error",
+    }
 }
 
 /// Converts a gRPC result to an HTTP response.
@@ -177,15 +309,19 @@ pub(super) fn answered(
     result: Result<Bytes, Status>,
 ) -> HttpResponse {
     match result.map(|bytes| json::from_bytes(output, &bytes)) {
-        Ok(Some(json)) if wraps => HttpResponse::json(200, format!("{{\"result\":{json}}}\n"))
-            .with("Transfer-Encoding", "chunked")
-            .of_grpc(),
+        Ok(Some(json)) if wraps => {
+            HttpResponse::json(200, format!("{{\"result\":{json}}}\n")).chunked().of_grpc()
+        }
         Ok(json) => HttpResponse::json(200, json.unwrap_or_default()).of_grpc(),
         Err(status) => refusal(profile, &status),
     }
 }
 
 impl HttpResponse {
+    fn chunked(self) -> HttpResponse {
+        self.with("Transfer-Encoding", "chunked")
+    }
+
     fn of_grpc(self) -> HttpResponse {
         self.with("Grpc-Metadata-Content-Type", "application/grpc")
     }
@@ -198,10 +334,6 @@ fn asked(
     metadata: &Metadata,
 ) -> Result<Asked, HttpResponse> {
     let is_known = |(known, _, since): &&(&str, &str, Profile)| *known == path && profile >= *since;
-    if ABSENT.contains(&path) {
-        let status = Status::new(Code::Unimplemented, format!("/v3/{path}: not in this lab"));
-        return Err(refusal(profile, &status));
-    }
     let Some((_, method, _)) = PATHS.iter().find(is_known) else {
         return Err(match profile {
             Profile::V3_6 | Profile::V3_7 => {

@@ -90,6 +90,12 @@ enum Pending {
         /// The response is the single message of a stream.
         wraps: bool,
     },
+    /// A gateway call to a stream of `output` messages.
+    GatewayStream {
+        output: &'static str,
+        /// The response head has been sent.
+        has_head: bool,
+    },
 }
 
 /// A parsed HTTP request.
@@ -298,7 +304,7 @@ impl Http {
         result: Result<Body, Status>,
     ) {
         let page = match self.pending.remove(&call) {
-            None => return,
+            None | Some(Pending::GatewayStream { .. }) => return,
             Some(Pending::Key { .. }) => match result {
                 Ok(_) => return,
                 Err(status) => key_failed(ctx, &status),
@@ -342,7 +348,10 @@ impl Http {
                 | Pending::MemberAdd { deadline_us }
                 | Pending::MemberRemove { deadline_us, .. }
                 | Pending::MemberUpdate { deadline_us, .. } => *deadline_us <= ctx.now,
-                Pending::Key { .. } | Pending::Auth(_) | Pending::Gateway { .. } => false,
+                Pending::Key { .. }
+                | Pending::Auth(_)
+                | Pending::Gateway { .. }
+                | Pending::GatewayStream { .. } => false,
             })
             .map(|(call, _)| *call)
             .collect();

@@ -193,6 +193,11 @@ fn hash(ctx: &ServiceContext<'_>) -> u32 {
     crc
 }
 
+/// etcd omits the header.
+fn leader_moved() -> Body {
+    Body::with(Header::Missing, &MoveLeaderResponse::default())
+}
+
 /// Leadership transfers in progress (`moveLeader`).
 #[derive(Default)]
 pub(super) struct Transfers {
@@ -215,7 +220,7 @@ impl Transfers {
             return Err(error::bad_leader_transferee());
         }
         if target == ctx.member_id {
-            return Ok(Disposition::Answer(Body::new(&MoveLeaderResponse::default())));
+            return Ok(Disposition::Answer(leader_moved()));
         }
         ctx.requests.hand_over(target);
         let deadline_us = ctx.now + ctx.flags.request_timeout_us();
@@ -234,7 +239,7 @@ impl Transfers {
         });
         let result = |transfer: Transfer| {
             let result = if leader == Some(transfer.target) {
-                Ok(Body::new(&MoveLeaderResponse::default()))
+                Ok(leader_moved())
             } else {
                 let text = "etcdserver: request timed out, leader transfer took too long";
                 Err(Status::new(Code::Unknown, text))

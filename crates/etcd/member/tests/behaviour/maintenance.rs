@@ -194,8 +194,9 @@ fn the_leadership_is_moved_by_the_leader_to_a_voter() {
     let (old_id, new_id) = (lab.seats[old].id, lab.seats[new].id);
     assert_eq!(to(&mut lab, new, new_id), Err(error::not_leader()));
     assert_eq!(to(&mut lab, old, 12345), Err(error::bad_leader_transferee()));
-    to(&mut lab, old, old_id).unwrap();
-    to(&mut lab, old, new_id).unwrap();
+    // etcd's response has no header.
+    assert_eq!(to(&mut lab, old, old_id), Ok(MoveLeaderResponse { header: None }));
+    assert_eq!(to(&mut lab, old, new_id), Ok(MoveLeaderResponse { header: None }));
     assert_eq!(lab.leader(), new);
     lab.put(old, "a", "1");
     // With an unreachable target, the server times out.

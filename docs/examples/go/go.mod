@@ -1,0 +1,5 @@
+module example
+
+go 1.26
+
+require go.etcd.io/etcd/client/v3 v3.7.4

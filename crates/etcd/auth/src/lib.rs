@@ -22,7 +22,7 @@
 //!    [`AuthStore::check_range`] and the other `check_` methods.
 //! 4. After an auth request is applied, [`SimpleTokens::applied`] drops the tokens it invalidates.
 //!
-//! Left out: JWT tokens and the gRPC gateway's restrictions on certificates.
+//! JWT tokens need real cryptography, so a host supplies them as a [`TokenProvider`].
 
 mod bucket;
 mod check;
@@ -42,7 +42,9 @@ pub use password::{
     COST_DEFAULT, COST_MAX, COST_MIN, hash_change_password, hash_password, hash_user_add, verify,
 };
 pub use store::{AuthStore, Patches};
-pub use token::{SimpleTokens, TTL_US_DEFAULT, token_index, token_prefix, token_text};
+pub use token::{
+    SimpleTokens, TTL_US_DEFAULT, TokenProvider, token_index, token_prefix, token_text,
+};
 
 /// Virtual time in microseconds.
 pub type Micros = u64;

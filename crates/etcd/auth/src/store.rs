@@ -159,16 +159,22 @@ impl AuthStore {
         index: u64,
         now: Micros,
     ) -> Result<AuthenticateResponse, Error> {
-        if !self.is_enabled() {
-            return Err(Error::AuthNotEnabled);
-        }
-        let user = self.users.get(&request.name).ok_or(Error::AuthFailed)?;
-        if no_password(user) {
-            return Err(Error::AuthFailed);
-        }
+        self.check_login(&request.name)?;
         let token = token::joined(&request.simple_token, index);
         tokens.assign(&token, &request.name, now);
         Ok(AuthenticateResponse { header: None, token })
+    }
+
+    /// Checks that a user may get a token.
+    ///
+    /// # Errors
+    /// As [`AuthStore::authenticate`].
+    pub fn check_login(&self, name: &str) -> Result<(), Error> {
+        if !self.is_enabled() {
+            return Err(Error::AuthNotEnabled);
+        }
+        let user = self.users.get(name).ok_or(Error::AuthFailed)?;
+        if no_password(user) { Err(Error::AuthFailed) } else { Ok(()) }
     }
 
     /// Increments the auth revision.

@@ -6,9 +6,23 @@
 
 use std::collections::BTreeMap;
 
+use proto::Status;
 use proto::etcdserverpb::InternalRaftRequest;
 
-use crate::Micros;
+use crate::{AuthInfo, Micros};
+
+/// Self-contained tokens, such as JWT, in place of simple ones. They survive restarts and are never
+/// revoked, but they carry the auth revision of the login, so any later change outdates them.
+pub trait TokenProvider: Send + Sync {
+    /// Issues a token at a Unix time in nanoseconds.
+    ///
+    /// # Errors
+    /// The provider can only verify tokens.
+    fn assign(&self, info: &AuthInfo, unix_ns: i64) -> Result<String, Status>;
+
+    /// The identity in a token, unless it is invalid or has expired.
+    fn info(&self, token: &str, unix_ns: i64) -> Option<AuthInfo>;
+}
 
 /// How long a token lives after its last use: 300 s, `--auth-token-ttl`'s default.
 pub const TTL_US_DEFAULT: Micros = 300_000_000;

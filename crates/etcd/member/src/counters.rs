@@ -148,6 +148,7 @@ impl Durations {
 /// The type of a method as gRPC's metrics name it.
 pub(crate) fn grpc_type(method: &str) -> &'static str {
     match method.rsplit('/').next() {
+        _ if method == crate::HEALTH_WATCH => "server_stream",
         Some("Watch" | "LeaseKeepAlive") => "bidi_stream",
         Some("Snapshot" | "Observe" | "RangeStream") => "server_stream",
         _ => "unary",

@@ -40,6 +40,7 @@ mod status;
 pub mod tls_policy;
 mod version;
 
+pub use auth::{AuthInfo, TokenProvider};
 pub use bootstrap::Bootstrap;
 pub use conf_change::{Change, Kind as ChangeKind};
 pub use data_dir::{id_on_disk, is_log_file};
@@ -61,6 +62,7 @@ pub use offline::{
     migrate, restore, saved_db, without_sum,
 };
 pub use proto::Profile;
+pub use services::HEALTH_WATCH;
 pub use state::Membership;
 pub use state::files::defragmented;
 pub use status::{MemberStatus, StatusCell};

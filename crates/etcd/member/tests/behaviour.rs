@@ -8,6 +8,7 @@
 mod auth;
 mod election;
 mod files;
+mod health;
 mod http_notes;
 mod kv;
 mod lease;

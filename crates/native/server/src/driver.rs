@@ -99,7 +99,7 @@ impl<'a> Driver<'a> {
         (flags, log): (&'a EtcdFlags, &'a Log<'a>),
         (id, release): (u64, proto::Release),
         (listeners, dialer): (Listeners, Dialer),
-        dir: OpenDir,
+        (member, dir): (Member, OpenDir),
     ) -> Driver<'a> {
         let native = &flags.native;
         let keepalive = (native.keepalive_interval_us, native.keepalive_timeout_us);
@@ -114,7 +114,7 @@ impl<'a> Driver<'a> {
         Driver {
             flags,
             log,
-            member: Member::new(),
+            member,
             clock: Clock::start(),
             listeners,
             handler: Handler { front, peers: peers.acceptor(), events: sender.clone() },

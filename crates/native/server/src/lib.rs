@@ -10,11 +10,13 @@
 
 mod disk;
 mod driver;
+mod http2_debug;
 mod listeners;
 mod peers;
 mod program;
 mod signals;
 mod system;
+mod tokens;
 
 /// Runs `etcd` with the arguments after the program's name, and returns its exit status. After
 /// SIGTERM or SIGINT the process dies of that signal instead, as etcd does.

@@ -17,6 +17,7 @@ use transport::socket::{Address, Listener, Socket};
 use transport::tls::{Rejection, ServerSettings, ServerTls};
 
 use crate::driver::{Event, Events};
+use crate::http2_debug;
 use crate::peers::Acceptor;
 
 /// Bound sockets. Connections wait in the kernel's backlog until their listener is served.
@@ -150,6 +151,14 @@ impl Handler {
         let client = Client { remote, metadata };
         match role {
             Role::Peers => self.peers.serve(&self.front, socket, client).await,
+            _ if http2_debug::is_enabled() => {
+                let connection = self.front.connection(client);
+                let handle = move |request| {
+                    http2_debug::print(&request);
+                    connection.clone().handle(request)
+                };
+                self.front.serve_with(socket, handle).await;
+            }
             _ => self.front.serve(socket, client).await,
         }
     }

@@ -8,7 +8,7 @@ use std::time::Duration;
 use actor::MemberStart;
 use etcdctl::Files as _;
 use etcdmain::{EtcdFlags, Exit, Log, Place, Unusable};
-use member::{DiskFile, MemberConfig};
+use member::{DiskFile, Member, MemberConfig};
 use transport::os::{self, OsFiles};
 
 use crate::disk::{DataDir, Locks};
@@ -17,6 +17,7 @@ use crate::listeners::Listeners;
 use crate::peers::{self, Dialer};
 use crate::signals::Signals;
 use crate::system::Process;
+use crate::tokens;
 
 /// How long etcd waits for the database lock before logging that it is waiting.
 const LOCK_WARNING: Duration = Duration::from_secs(10);
@@ -86,6 +87,10 @@ async fn serve(start: MemberStart, flags: &EtcdFlags, log: &Log<'_>) -> Result<E
     let listeners = Listeners::bind(flags, &start).await.map_err(Failure::Start)?;
     // etcd reports this one later, but by then it has created a data directory for nothing.
     flaws.serving.clone().map(Failure::Serving).map_or(Ok(()), Err)?;
+    let mut member = Member::new();
+    if let Some(provider) = tokens::provider(&flags.auth_token).map_err(Failure::Start)? {
+        member.set_token_provider(provider);
+    }
     let dir = DataDir::new(&flags.data_dir, &flags.wal_dir);
     let had_log = dir.has_log();
     flaws.initial_cluster.clone().filter(|_| !had_log).map(Failure::Start).map_or(Ok(()), Err)?;
@@ -103,7 +108,7 @@ async fn serve(start: MemberStart, flags: &EtcdFlags, log: &Log<'_>) -> Result<E
     let signals = Signals::catch().map_err(|error| Failure::Start(error.to_string()))?;
     let disk = dir.open(locks, !flags.native.unsafe_no_fsync).map_err(Failure::Start)?;
     let release = config.release.unwrap_or_else(|| config.profile.release());
-    let driver = Driver::new((flags, log), (id, release), (listeners, dialer), disk);
+    let driver = Driver::new((flags, log), (id, release), (listeners, dialer), (member, disk));
     Ok(driver.run(config, files, signals).await?)
 }
 

@@ -5,7 +5,8 @@ use crate::system::Host;
 use crate::values::{duration_us, parse_integer};
 
 /// The native server obeys these, whatever `table` says for the simulation.
-pub(crate) const FLAGS: [&str; 6] = [
+pub(crate) const FLAGS: [&str; 7] = [
+    "bcrypt-cost",
     "client-crl-file",
     "grpc-keepalive-interval",
     "grpc-keepalive-timeout",
@@ -18,6 +19,8 @@ pub(crate) const FLAGS: [&str; 6] = [
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NativeFlags {
     pub unsafe_no_fsync: bool,
+    /// Without the flag the cost stays at the minimum, because hashing blocks the member.
+    pub bcrypt_cost: Option<u32>,
     /// The time after which the server pings a silent client; 0 is never.
     pub keepalive_interval_us: u64,
     pub keepalive_timeout_us: u64,
@@ -38,6 +41,10 @@ impl NativeFlags {
         let text = |name: &str| given.text(name).unwrap_or_default().to_string();
         NativeFlags {
             unsafe_no_fsync: given.is_on("unsafe-no-fsync"),
+            // etcd replaces a cost that bcrypt does not have with its default.
+            bcrypt_cost: given.text("bcrypt-cost").and_then(parse_integer).map(|cost| {
+                u32::try_from(cost).ok().filter(|cost| (4..=31).contains(cost)).unwrap_or(10)
+            }),
             keepalive_interval_us: duration("grpc-keepalive-interval", 7_200_000_000),
             keepalive_timeout_us: duration("grpc-keepalive-timeout", 20_000_000),
             max_concurrent_streams: streams

@@ -4,7 +4,7 @@ use actor::{Flaws, MemberStart};
 use member::{Bootstrap, MemberConfig, PeerConfig, ServerOptions};
 
 use crate::flags::{AutoCompaction, EtcdFlags};
-use crate::system::System;
+use crate::system::{Host, System};
 use crate::tls::{self, Listener};
 
 /// Builds the member's configuration from the flags, including deferred errors.
@@ -31,7 +31,8 @@ pub fn member_start(system: &dyn System, flags: EtcdFlags) -> MemberStart {
         bootstrap: verified.err(),
         serving: None,
     };
-    if !["", "simple"].contains(&flags.auth_token.as_str()) {
+    // The native server reads this flag itself.
+    if system.host() == Host::Simulated && !["", "simple"].contains(&flags.auth_token.as_str()) {
         flaws.serving = Some(match flags.auth_token.starts_with("jwt") {
             true => "not in this lab: --auth-token=jwt".into(),
             false => "auth: invalid auth options".into(),
@@ -123,6 +124,7 @@ fn config(system: &dyn System, flags: EtcdFlags, initial_cluster: Vec<PeerConfig
         max_request_bytes: small(flags.max_request_bytes),
         auto_compaction,
         auth_token_ttl_us: flags.auth_token_ttl_s.saturating_mul(1_000_000),
+        bcrypt_cost: flags.native.bcrypt_cost.unwrap_or(defaults.bcrypt_cost),
         lease_checkpoint: flags.lease_checkpoint,
         enable_v2: flags.enable_v2,
         client_cert_auth: flags.client_tls.client_cert_auth,

@@ -12,6 +12,9 @@ mod events;
 mod history;
 pub(crate) mod sample;
 
+use std::sync::Arc;
+
+use auth::TokenProvider;
 use bytes::Bytes;
 use frame::MessageKind;
 use proto::Profile;
@@ -35,11 +38,17 @@ use crate::{LogMessage, MemberConfig, MemberStatus, Micros, limits};
 pub struct Member {
     running: Option<Box<Running>>,
     last_status: MemberStatus,
+    token_provider: Option<Arc<dyn TokenProvider>>,
 }
 
 impl Member {
     pub fn new() -> Self {
         Member::default()
+    }
+
+    /// Replaces simple tokens from the next start on.
+    pub fn set_token_provider(&mut self, provider: Arc<dyn TokenProvider>) {
+        self.token_provider = Some(provider);
     }
 
     /// Handles everything that is due at `now`, in order. After [`Output::Exited`] or
@@ -49,7 +58,8 @@ impl Member {
         for input in inputs {
             match (input, &mut self.running) {
                 (Input::Start { config, disk }, _) => match Running::start(*config, &disk, now) {
-                    Ok((running, outputs)) => {
+                    Ok((mut running, outputs)) => {
+                        running.clients.token_provider = self.token_provider.clone();
                         self.running = Some(Box::new(running));
                         out.extend(outputs);
                     }

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use proto::etcdserverpb::{
-    AuthUserAddRequest, AuthUserChangePasswordRequest, AuthenticateRequest,
+    AuthUserAddRequest, AuthUserChangePasswordRequest, AuthenticateRequest, AuthenticateResponse,
     InternalAuthenticateRequest, InternalRaftRequest,
 };
 use proto::{Profile, Status, method};
@@ -103,13 +103,29 @@ pub(super) fn log_in(
 }
 
 /// Issues the token for an applied login. Every member computes the same token and stores it
-/// locally.
+/// locally. A signed token is left to [`sign_token`], because only one member needs it.
 pub(super) fn give_token(
     ctx: &mut ServiceContext<'_>,
     login: &InternalAuthenticateRequest,
     index: u64,
 ) -> Result<Body, Status> {
+    if ctx.clients.token_provider.is_some() {
+        ctx.state.auth().check_login(&login.name)?;
+        return Ok(Body::default());
+    }
     let tokens = &mut ctx.clients.tokens;
     let response = ctx.state.auth().authenticate(tokens, login, index, ctx.now)?;
     Ok(Body::new(&response))
+}
+
+/// The response to a successful login: a token from the provider if there is one, else `simple`.
+pub(super) fn sign_token(
+    ctx: &ServiceContext<'_>,
+    username: String,
+    simple: Body,
+) -> Result<Body, Status> {
+    let Some(provider) = &ctx.clients.token_provider else { return Ok(simple) };
+    let info = ::auth::AuthInfo { username, revision: ctx.state.auth().revision() };
+    let token = provider.assign(&info, ctx.unix_ns())?;
+    Ok(Body::new(&AuthenticateResponse { header: None, token }))
 }

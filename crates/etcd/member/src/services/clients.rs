@@ -1,8 +1,9 @@
 //! Per-client state: auth tokens and open streams (`api/v3rpc/interceptor.go`).
 
 use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
 
-use auth::SimpleTokens;
+use auth::{SimpleTokens, TokenProvider};
 use proto::{Code, Metadata, Status, error};
 
 use crate::{CallId, Micros, limits};
@@ -10,6 +11,8 @@ use crate::{CallId, Micros, limits};
 pub(crate) struct Clients {
     /// Local to this member and lost on restart.
     pub(super) tokens: SimpleTokens,
+    /// If set, it issues and verifies all tokens instead.
+    pub(crate) token_provider: Option<Arc<dyn TokenProvider>>,
     pub(super) streams: Streams,
 }
 
@@ -42,6 +45,11 @@ pub(super) enum Kind {
         /// The single request has arrived.
         asked: bool,
     },
+    /// A Watch of gRPC's health service.
+    Health {
+        /// The single request has arrived.
+        asked: bool,
+    },
     KeepAlive {
         /// Leases still to renew, in order; the first is being renewed.
         queue: VecDeque<i64>,
@@ -52,7 +60,8 @@ pub(super) enum Kind {
 
 impl Clients {
     pub(crate) fn new(token_ttl_us: Micros) -> Clients {
-        Clients { tokens: SimpleTokens::new(token_ttl_us), streams: Streams::default() }
+        let tokens = SimpleTokens::new(token_ttl_us);
+        Clients { tokens, token_provider: None, streams: Streams::default() }
     }
 
     /// The metadata that a stream was opened with.
@@ -92,6 +101,7 @@ impl Streams {
                     | Kind::KeepAlive { .. }
                     | Kind::Snapshot
                     | Kind::Range
+                    | Kind::Health { .. }
                     | Kind::Http { .. } => error::no_leader(),
                 };
                 ended.push((*call, status));

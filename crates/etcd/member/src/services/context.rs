@@ -137,19 +137,31 @@ impl ServiceContext<'_> {
         &mut self,
         metadata: &Metadata,
     ) -> Result<Option<AuthInfo>, auth::Error> {
-        let auth = self.state.auth();
-        if !auth.is_enabled() {
-            // Up to 3.5 a token is checked even if auth is disabled, and disabling auth invalidates
-            // all tokens.
-            let is_stale = metadata.token.is_some() && self.flags.profile < Profile::V3_6;
-            return if is_stale { Err(auth::Error::InvalidAuthToken) } else { Ok(None) };
+        let (auth, token) = (self.state.auth(), self.token(metadata));
+        // Up to 3.5 a token is checked even if auth is disabled.
+        if !auth.is_enabled() && (token.is_none() || self.flags.profile >= Profile::V3_6) {
+            return Ok(None);
         }
-        let token = metadata.token.as_deref();
+        if let (Some(provider), Some(token)) = (&self.clients.token_provider, token) {
+            let info = provider.info(token, self.unix_ns());
+            return info.map(Some).ok_or(auth::Error::InvalidAuthToken);
+        }
+        if !auth.is_enabled() {
+            // Disabling auth invalidates all simple tokens.
+            return Err(auth::Error::InvalidAuthToken);
+        }
         if let Some(info) = auth.info(&mut self.clients.tokens, token, self.now)? {
             return Ok(Some(info));
         }
         let common_name = metadata.common_name.as_deref().filter(|_| self.flags.client_cert_auth);
         Ok(common_name.map(|name| auth.info_from_common_name(name)))
+    }
+
+    /// The caller's token. 3.7 also accepts it as an HTTP bearer token.
+    fn token<'m>(&self, metadata: &'m Metadata) -> Option<&'m str> {
+        let token = metadata.token.as_deref()?;
+        let bare = token.strip_prefix("Bearer ").filter(|_| self.flags.profile >= Profile::V3_7);
+        Some(bare.unwrap_or(token))
     }
 
     /// Requires the root role, for services that map auth errors to gRPC errors.
@@ -200,7 +212,7 @@ impl ServiceContext<'_> {
 
     /// The log index of the token's login, if that is not applied here yet and the call must wait.
     pub(crate) fn login_to_wait_for(&self, metadata: &Metadata) -> Option<u64> {
-        let token = metadata.token.as_deref()?;
+        let token = metadata.token.as_deref().filter(|_| self.clients.token_provider.is_none())?;
         auth::token_index(token).filter(|index| *index > self.state.applied())
     }
 

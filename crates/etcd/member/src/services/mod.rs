@@ -20,6 +20,7 @@ mod concurrency;
 mod context;
 mod corruption;
 mod forward;
+mod health;
 mod http;
 mod ids;
 mod kv;
@@ -47,6 +48,7 @@ use proposals::Recipient;
 
 pub(crate) use clients::Clients;
 pub(crate) use context::ServiceContext;
+pub use health::WATCH as HEALTH_WATCH;
 pub(crate) use quota::is_over_quota;
 pub(crate) use requests::Requests;
 pub(crate) use routes::{Applied, Services};

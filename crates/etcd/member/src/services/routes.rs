@@ -23,8 +23,8 @@ use super::tls::Listeners;
 use super::versions::{self, Versions};
 use super::watch::Watch;
 use super::{
-    Answer, Caller, Disposition, auth, cluster, kv, lease, maintenance, malformed, range_stream,
-    timeouts, unknown_method,
+    Answer, Caller, Disposition, auth, cluster, health, kv, lease, maintenance, malformed,
+    range_stream, timeouts, unknown_method,
 };
 use crate::body::{Body, Header};
 use crate::conf_change::Change;
@@ -135,6 +135,7 @@ impl Services {
             "/v3lockpb.Lock" | "/v3electionpb.Election" => {
                 self.recipes.call(ctx, &mut self.watch, caller, method, request)
             }
+            "/grpc.health.v1.Health" => health::call(ctx, method, request),
             _ => Err(unknown_method(method)),
         }
     }
@@ -367,6 +368,7 @@ impl Services {
                     let answer = auth::log_in(ctx, to, request);
                     return self.deliver(ctx, to, answer);
                 }
+                let result = result.and_then(|body| auth::sign_token(ctx, request.name, body));
                 self.answer(ctx, to, index, result);
             }
             Waiter::Downgrade(to) => {

@@ -16,7 +16,7 @@ use super::context::ServiceContext;
 use super::maintenance::send_database;
 use super::proposals::Recipient;
 use super::routes::Services;
-use super::{Caller, decode, range_stream, unknown_method};
+use super::{Caller, decode, health, range_stream, unknown_method};
 use crate::CallId;
 use crate::body::{Body, Header};
 
@@ -36,6 +36,7 @@ impl Services {
             method::maintenance::SNAPSHOT => Kind::Snapshot,
             method::kv::RANGE_STREAM if ctx.flags.profile >= Profile::V3_7 => Kind::Range,
             method::election::OBSERVE => Kind::Observe { asked: false },
+            health::WATCH => Kind::Health { asked: false },
             proto::http::METHOD => Kind::Http { asked: false },
             other => return ctx.reply(call, Err(unknown_method(other))),
         };
@@ -73,7 +74,13 @@ impl Services {
                 return self.deliver(ctx, to, answer);
             }
             // A second request is never read.
-            Kind::Observe { asked: true } | Kind::Http { asked: true } => Ok(()),
+            Kind::Observe { asked: true }
+            | Kind::Http { asked: true }
+            | Kind::Health { asked: true } => Ok(()),
+            Kind::Health { asked } => {
+                *asked = true;
+                health::watch(message).map(|response| ctx.out.message(call, response))
+            }
             Kind::Http { asked } => {
                 *asked = true;
                 let metadata = stream.metadata.clone();
@@ -156,10 +163,13 @@ impl Services {
                 *closing = true;
                 return;
             }
-            Kind::Observe { asked: true } | Kind::Http { asked: true } => return,
-            Kind::Observe { asked: false } | Kind::Snapshot | Kind::Range => {
-                Err(Status::new(Code::Unknown, "EOF"))
-            }
+            Kind::Observe { asked: true }
+            | Kind::Http { asked: true }
+            | Kind::Health { asked: true } => return,
+            Kind::Observe { asked: false }
+            | Kind::Health { asked: false }
+            | Kind::Snapshot
+            | Kind::Range => Err(Status::new(Code::Unknown, "EOF")),
             Kind::KeepAlive { .. } | Kind::Watch | Kind::Http { .. } => Ok(Bytes::new()),
         };
         self.close_stream(ctx, call);
@@ -186,7 +196,8 @@ impl Services {
             }
             Some(Kind::Observe { .. }) => self.recipes.end(&mut self.watch, call),
             Some(Kind::Http { .. }) => self.http.cancel(ctx, call),
-            Some(Kind::KeepAlive { .. } | Kind::Snapshot | Kind::Range) | None => {}
+            Some(Kind::KeepAlive { .. } | Kind::Health { .. } | Kind::Snapshot | Kind::Range)
+            | None => {}
         }
     }
 }

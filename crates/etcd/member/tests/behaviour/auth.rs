@@ -1,5 +1,8 @@
 //! Users, roles and permissions through the API.
 
+use std::sync::Arc;
+
+use member::{AuthInfo, Profile, TokenProvider};
 use proto::authpb::{Permission, permission};
 use proto::etcdserverpb::{
     AuthDisableRequest, AuthDisableResponse, AuthEnableRequest, AuthEnableResponse,
@@ -11,12 +14,14 @@ use proto::etcdserverpb::{
     HashKvResponse, LeaseTimeToLiveRequest, LeaseTimeToLiveResponse, MemberAddRequest,
     MemberAddResponse, PutResponse, RangeResponse, StatusRequest, StatusResponse, WatchResponse,
 };
+use proto::http::Response;
 use proto::v3lockpb::{LockRequest, LockResponse};
 use proto::{Code, Metadata, Status, error, method};
 
 use crate::support::build::{
     bytes, get, get_range, put, put_leased, status, watch_key, with_token,
 };
+use crate::support::http::request;
 use crate::support::{Lab, S};
 
 fn enable(lab: &mut Lab) -> Result<AuthEnableResponse, Status> {
@@ -207,6 +212,73 @@ fn a_certificate_authenticates_its_common_name() {
     lab.restart(0);
     lab.settle();
     assert_eq!(put_as(&mut lab, &certified("alice"), 0, "a"), Err(error::user_empty()));
+}
+
+#[test]
+fn the_gateway_never_authenticates_a_common_name() {
+    let status = |lab: &mut Lab, name: &str, token: &str| {
+        let who = Metadata { common_name: Some(name.into()), ..Metadata::default() };
+        let put = request(&format!(r#"-XPOST /v3beta/kv/put -d {{"key":"YQ=="}} {token}"#));
+        let response: Response = lab.call_as(&who, 0, proto::http::METHOD, &put).unwrap();
+        (response.status, String::from_utf8(response.body.into()).unwrap())
+    };
+    let (mut lab, _, alice) = guarded(1);
+    let (code, text) = status(&mut lab, "root", "");
+    assert!(code == 400 && text.starts_with("CommonName of client sending"), "{code} {text}");
+    assert!(status(&mut lab, "", "").1.contains("user name is empty"));
+    let token = format!("-H Authorization:{}", alice.token.unwrap());
+    assert_eq!(status(&mut lab, "", &token).0, 200);
+}
+
+#[test]
+fn a_bearer_token_is_accepted_since_3_7() {
+    for (profile, expected) in
+        [(Profile::V3_6, Err(error::invalid_auth_token())), (Profile::V3_7, Ok(()))]
+    {
+        let mut lab = Lab::with(1, |config| config.profile = profile);
+        add_user(&mut lab, "root", "r").unwrap();
+        add_role(&mut lab, "root");
+        give_role(&mut lab, "root", "root");
+        enable(&mut lab).unwrap();
+        let token = lab.log_in(0, "root", "r").unwrap().token.unwrap();
+        let bearer = with_token(&format!("Bearer {token}"));
+        assert_eq!(put_as(&mut lab, &bearer, 0, "a").map(drop), expected);
+    }
+}
+
+/// Tokens of the form `USER@REVISION`.
+struct Unsigned;
+
+impl TokenProvider for Unsigned {
+    fn assign(&self, info: &AuthInfo, _: i64) -> Result<String, Status> {
+        Ok(format!("{}@{}", info.username, info.revision))
+    }
+
+    fn info(&self, token: &str, _: i64) -> Option<AuthInfo> {
+        let (username, revision) = token.split_once('@')?;
+        Some(AuthInfo { username: username.into(), revision: revision.parse().ok()? })
+    }
+}
+
+#[test]
+fn a_provided_token_survives_a_restart_but_not_a_change_of_users() {
+    let (mut lab, _, simple) = guarded(1);
+    let restart = |lab: &mut Lab| {
+        lab.kill(0);
+        lab.seats[0].member.set_token_provider(Arc::new(Unsigned));
+        lab.start(0);
+        lab.settle();
+    };
+    restart(&mut lab);
+    assert_eq!(put_as(&mut lab, &simple, 0, "a"), Err(error::invalid_auth_token()));
+    assert_eq!(lab.log_in(0, "alice", "wrong"), Err(error::auth_failed()));
+    let (root, alice) = (lab.log_in(0, "root", "r").unwrap(), lab.log_in(0, "alice", "a").unwrap());
+    restart(&mut lab);
+    put_as(&mut lab, &alice, 0, "a").unwrap();
+    assert_eq!(put_as(&mut lab, &alice, 0, "x"), Err(error::permission_denied()));
+    let role = AuthRoleAddRequest { name: "new".into() };
+    let _: AuthRoleAddResponse = lab.call_as(&root, 0, method::auth::ROLE_ADD, &role).unwrap();
+    assert_eq!(put_as(&mut lab, &alice, 0, "a"), Err(error::auth_old_revision()));
 }
 
 #[test]

@@ -17,17 +17,14 @@ use super::{CancelOnDrop, Connection, Front};
 use crate::grpc::{self, Frames};
 
 /// The methods with more than one request or response.
-const STREAMS: [&str; 5] = [
+const STREAMS: [&str; 6] = [
     method::watch::WATCH,
     method::lease::LEASE_KEEP_ALIVE,
     method::maintenance::SNAPSHOT,
     method::kv::RANGE_STREAM,
     method::election::OBSERVE,
+    member::HEALTH_WATCH,
 ];
-
-/// gRPC's health service, which etcd registers beside its own, and its answer `SERVING`.
-const HEALTH_CHECK: &str = "/grpc.health.v1.Health/Check";
-const SERVING: &[u8] = &[0x08, 0x01];
 
 pub(super) async fn handle(connection: &Connection, request: Request<Incoming>) -> Response<Body> {
     let mut response = Response::new(Body::default());
@@ -54,7 +51,6 @@ async fn call(connection: &Connection, request: Request<Incoming>) -> Result<Bod
     let messages = Messages { body, frames: Frames::new(connection.front.message_bytes_max()) };
     match head.method.as_str() {
         name if STREAMS.contains(&name) => Ok(open(&connection.front, head, messages)),
-        HEALTH_CHECK => Ok(Body::unary(grpc::frame(SERVING))),
         // The member has pseudo methods, such as its HTTP entry point, that are not gRPC services.
         name if !name.contains('.') => {
             Err(Status::new(Code::Unimplemented, format!("malformed method name: {name:?}")))

@@ -86,6 +86,17 @@ fn below(profile: Profile, target: &str) -> Option<&str> {
     roots.iter().find_map(|root| path.strip_prefix(root))
 }
 
+const COMMON_NAME_IGNORED: &str = "CommonName of client sending a request against gateway will be ignored and not used as expected";
+
+/// Whether the client's certificate would identify it to gRPC. The gateway dials gRPC with the
+/// server's own certificate, so since 3.4 it rejects such a client instead of ignoring its name.
+fn expects_common_name(ctx: &ServiceContext<'_>, metadata: &Metadata) -> bool {
+    ctx.flags.profile >= Profile::V3_4
+        && ctx.flags.client_cert_auth
+        && ctx.state.auth().is_enabled()
+        && metadata.common_name.as_ref().is_some_and(|name| !name.is_empty())
+}
+
 /// The gRPC call that a request translates to.
 struct Asked {
     method: &'static str,
@@ -109,8 +120,12 @@ impl Services {
         let is_for_clients =
             !metadata.at_metrics && metadata.connection.listener != proto::Listener::Peers;
         let path = below(ctx.flags.profile, &request.target).filter(|_| is_for_clients);
-        let Some(path) = path.filter(|_| ctx.flags.grpc_gateway && request.method != "OPTIONS")
-        else {
+        let path = path.filter(|_| ctx.flags.grpc_gateway);
+        if path.is_some() && expects_common_name(ctx, metadata) {
+            self.http.origins.insert(call, None);
+            return self.http.respond(ctx, call, HttpResponse::error(400, COMMON_NAME_IGNORED));
+        }
+        let Some(path) = path.filter(|_| request.method != "OPTIONS") else {
             return self.http.call(ctx, &self.watch, call, metadata, bytes);
         };
         match asked(ctx.flags.profile, path, &request, metadata) {
@@ -232,7 +247,8 @@ fn asked(
     // The token of `authenticate`.
     let token = header(&request.headers, "Authorization")
         .or(header(&request.headers, "Grpc-Metadata-Token"));
-    let metadata = Metadata { token: token.map(String::from), ..metadata.clone() };
+    let metadata =
+        Metadata { token: token.map(String::from), common_name: None, ..metadata.clone() };
     Ok(Asked { method, request: message.into(), metadata })
 }
 

@@ -41,7 +41,12 @@ impl Dialer {
             pairs.into_iter().find(|(cert, _)| !cert.is_empty()).and_then(|it| load(it).ok());
         let roots = OsFiles.read_file(&files.trusted_ca_file).unwrap_or_default();
         let is_generated = files.auto_tls && listener.is_none_or(|tls| tls.files.is_none());
-        let trust = if is_generated { Trust::Any } else { Trust::Roots(&roots) };
+        let names = member::TlsInfo {
+            allowed_cn: files.allowed_cn.clone(),
+            allowed_hostname: files.allowed_hostname.clone(),
+            ..Default::default()
+        };
+        let trust = if is_generated { Trust::Any } else { Trust::Allowed(&roots, &names) };
         Ok(Dialer { tls: ClientTls::new(trust, identity, tls::HTTP_1)? })
     }
 

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use member::TlsInfo;
 use rustls::client::ResolvesClientCert;
 use rustls::pki_types::ServerName;
 use rustls::sign::CertifiedKey;
@@ -19,6 +20,8 @@ pub enum Trust<'a> {
     Roots(&'a [u8]),
     /// `InsecureSkipVerify`.
     Any,
+    /// Like `Roots`, but only those with one of the allowed common names or host names.
+    Allowed(&'a [u8], &'a TlsInfo),
 }
 
 #[derive(Clone)]
@@ -31,8 +34,9 @@ impl ClientTls {
     /// rustls rejects the settings.
     pub fn new(trust: Trust<'_>, identity: Option<Identity>, alpn: &[u8]) -> Result<Self, String> {
         let verifier = match trust {
-            Trust::Roots(ca_file) => Verifier::new(ca_file, false),
-            Trust::Any => Verifier::new(&[], true),
+            Trust::Roots(ca_file) => Verifier::new(ca_file, false, &TlsInfo::default()),
+            Trust::Any => Verifier::new(&[], true, &TlsInfo::default()),
+            Trust::Allowed(ca_file, names) => Verifier::new(ca_file, false, names),
         };
         let builder = ClientConfig::builder_with_provider(Arc::new(provider()))
             .with_safe_default_protocol_versions()

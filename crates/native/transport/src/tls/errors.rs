@@ -52,6 +52,7 @@ fn certificate_text(error: &CertificateError) -> String {
         CertificateError::InvalidPurpose | CertificateError::InvalidPurposeContext { .. } => {
             pki::Error::IncompatibleUsage.to_string()
         }
+        CertificateError::NotValidForName => "client certificate authentication failed".into(),
         CertificateError::Other(other) if other.0.is::<pki::Error>() => other.0.to_string(),
         other => format!("x509: {other}"),
     }

@@ -78,7 +78,7 @@ impl ServerTls {
         let builder = match (&info.trusted_ca, settings.requires_certificate) {
             (None, false) => builder.with_no_client_auth(),
             (ca_file, _) => {
-                let verifier = Verifier::new(ca_file.as_deref().unwrap_or_default(), false);
+                let verifier = Verifier::new(ca_file.as_deref().unwrap_or_default(), false, info);
                 builder.with_client_cert_verifier(verifier)
             }
         };
@@ -127,7 +127,6 @@ impl ServerTls {
     }
 
     async fn check(&self, leaf: &Certificate, remote: Option<SocketAddr>) -> Result<(), String> {
-        member::tls_policy::check_allowed(&self.settings.info, leaf).map_err(|it| it.error)?;
         if !self.settings.crl_file.is_empty() {
             check_revocation(&OsFiles.read_file(&self.settings.crl_file)?, leaf)?;
         }

@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use member::TlsInfo;
 use rustls::client::WebPkiServerVerifier;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::crypto::{WebPkiSupportedAlgorithms, verify_tls12_signature, verify_tls13_signature};
@@ -28,10 +29,12 @@ pub(super) struct Verifier {
     algorithms: WebPkiSupportedAlgorithms,
     /// `InsecureSkipVerify`: any server is accepted.
     is_insecure: bool,
+    /// Has the allowed common names and host names. As in etcd, they apply in both directions.
+    allowed: TlsInfo,
 }
 
 impl Verifier {
-    pub(super) fn new(ca_file: &[u8], is_insecure: bool) -> Arc<Verifier> {
+    pub(super) fn new(ca_file: &[u8], is_insecure: bool, names: &TlsInfo) -> Arc<Verifier> {
         let roots: Vec<_> = CertificateDer::pem_slice_iter(ca_file).flatten().collect();
         let mut store = RootCertStore::empty();
         store.add_parsable_certificates(roots.iter().cloned());
@@ -40,7 +43,22 @@ impl Verifier {
         let servers = WebPkiServerVerifier::builder_with_provider(store.clone(), provider.clone());
         let clients = WebPkiClientVerifier::builder_with_provider(store, provider);
         let (servers, clients) = (servers.build().ok(), clients.build().ok());
-        Arc::new(Verifier { roots, servers, clients, algorithms, is_insecure })
+        let allowed = TlsInfo {
+            allowed_cn: names.allowed_cn.clone(),
+            allowed_hostname: names.allowed_hostname.clone(),
+            ..TlsInfo::default()
+        };
+        Arc::new(Verifier { roots, servers, clients, algorithms, is_insecure, allowed })
+    }
+
+    /// Failing within the handshake sends the other side the alert `bad certificate`.
+    fn check_names(&self, leaf: &CertificateDer<'_>) -> Result<(), Error> {
+        let allows_all = self.allowed == TlsInfo::default();
+        let is_allowed = |leaf| member::tls_policy::check_allowed(&self.allowed, &leaf).is_ok();
+        match allows_all || pki::Certificate::parse(leaf).is_ok_and(is_allowed) {
+            true => Ok(()),
+            false => Err(CertificateError::NotValidForName.into()),
+        }
     }
 
     fn is_valid_root(&self, leaf: &CertificateDer<'_>, now: UnixTime) -> bool {
@@ -81,12 +99,12 @@ impl ServerCertVerifier for Verifier {
         {
             return Err(CertificateError::Other(OtherError(Arc::new(error))).into());
         }
-        if self.is_valid_root(leaf, now) {
-            return Ok(ServerCertVerified::assertion());
+        if !self.is_valid_root(leaf, now) {
+            let servers = self.servers.as_ref().ok_or(CertificateError::UnknownIssuer)?;
+            let verified = servers.verify_server_cert(leaf, intermediates, name, ocsp, now);
+            verified.map_err(|error| issuer_first(leaf, error))?;
         }
-        let servers = self.servers.as_ref().ok_or(CertificateError::UnknownIssuer)?;
-        let verified = servers.verify_server_cert(leaf, intermediates, name, ocsp, now);
-        verified.map_err(|error| issuer_first(leaf, error))
+        self.check_names(leaf).map(|()| ServerCertVerified::assertion())
     }
 
     fn verify_tls12_signature(
@@ -132,11 +150,12 @@ impl ClientCertVerifier for Verifier {
         intermediates: &[CertificateDer<'_>],
         now: UnixTime,
     ) -> Result<ClientCertVerified, Error> {
-        if self.is_valid_root(leaf, now) {
-            return Ok(ClientCertVerified::assertion());
+        if !self.is_valid_root(leaf, now) {
+            let clients = self.clients.as_ref().ok_or(CertificateError::UnknownIssuer)?;
+            let verified = clients.verify_client_cert(leaf, intermediates, now);
+            verified.map_err(|error| issuer_first(leaf, error))?;
         }
-        let clients = self.clients.as_ref().ok_or(CertificateError::UnknownIssuer)?;
-        clients.verify_client_cert(leaf, intermediates, now).map_err(|it| issuer_first(leaf, it))
+        self.check_names(leaf).map(|()| ClientCertVerified::assertion())
     }
 
     fn verify_tls12_signature(
@@ -159,5 +178,36 @@ impl ClientCertVerifier for Verifier {
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
         self.algorithms.supported_schemes()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use pki::{Issuer, PrivateKey, Subject, Usage};
+
+    use super::*;
+
+    #[test]
+    fn the_allowed_names_apply_to_servers_and_to_clients() {
+        let key = PrivateKey::from_seed(b"a");
+        let subject = Subject {
+            common_name: "one",
+            organization: "",
+            hosts: &["localhost"],
+            usage: Usage::Both,
+            not_before_s: 0,
+            not_after_s: 100,
+        };
+        let leaf = CertificateDer::from(pki::issue(&subject, &key.public_key(), Issuer::Own(&key)));
+        let roots = pki::pem::encode("CERTIFICATE", &leaf);
+        let host = ServerName::try_from("localhost").unwrap();
+        let now = UnixTime::since_unix_epoch(std::time::Duration::from_secs(50));
+        let rejected = Some(Error::from(CertificateError::NotValidForName));
+        for (allowed_cn, expected) in [("", None), ("two,one", None), ("two", rejected)] {
+            let names = TlsInfo { allowed_cn: allowed_cn.into(), ..TlsInfo::default() };
+            let verifier = Verifier::new(roots.as_bytes(), false, &names);
+            assert_eq!(verifier.verify_client_cert(&leaf, &[], now).err(), expected);
+            assert_eq!(verifier.verify_server_cert(&leaf, &[], &host, &[], now).err(), expected);
+        }
     }
 }

@@ -52,6 +52,11 @@ impl Queue {
         }
     }
 
+    #[cfg(test)]
+    pub(super) fn take_messages(&self) -> Vec<Bytes> {
+        std::iter::from_fn(|| take_message(&mut self.state().frames).ok()?).collect()
+    }
+
     pub(super) fn is_closed(&self) -> bool {
         self.state().is_closed
     }

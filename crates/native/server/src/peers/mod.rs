@@ -30,6 +30,7 @@ use link::Queue;
 
 /// How long a member waits before it dials a peer again.
 const REDIAL: Duration = Duration::from_millis(100);
+const EARLY_MESSAGES_MAX: usize = 8;
 
 /// This member, as its connections need it.
 struct Local {
@@ -69,6 +70,16 @@ struct Peer {
     dialled: Option<Arc<Queue>>,
     accepted: Option<Arc<Queue>>,
     failure: Option<Box<MemberNews>>,
+    /// The messages that wait for the first dial. Raft would repeat its own, but the initial
+    /// corruption check asks only once.
+    early: Option<Vec<Bytes>>,
+}
+
+impl Peer {
+    fn greet(&mut self, queue: &Queue, greeting: &[u8]) {
+        queue.push(greeting);
+        self.early.take().iter().flatten().for_each(|message| queue.push(message));
+    }
 }
 
 /// The task that keeps a connection to a peer open. Dropping it closes that connection.
@@ -121,6 +132,7 @@ impl Peers {
                 let task = tokio::spawn(keep_dialling(self.local.clone(), member.id, urls.clone()));
                 peer.dialling = Some(Dialling { urls, task: task.abort_handle() });
                 (peer.dialled, peer.failure) = (None, None);
+                peer.early = peer.accepted.is_none().then(Vec::new);
             }
         }
     }
@@ -139,10 +151,14 @@ impl Peers {
     }
 
     pub(crate) fn send(&mut self, to: u64, bytes: Bytes, label: &PeerLabel) {
-        let peer = self.peers.get(&to);
-        if let Some(queue) = peer.and_then(|peer| peer.dialled.as_ref().or(peer.accepted.as_ref()))
-        {
-            queue.push(&bytes);
+        match self.peers.get_mut(&to) {
+            Some(Peer { dialled: Some(queue), .. } | Peer { accepted: Some(queue), .. }) => {
+                queue.push(&bytes);
+            }
+            Some(Peer { early: Some(early), .. }) if early.len() < EARLY_MESSAGES_MAX => {
+                early.push(bytes.clone());
+            }
+            _ => {}
         }
         if label.kind == MessageKind::LinkHeartbeat && !bytes.is_empty() {
             self.greeting = bytes;
@@ -154,15 +170,17 @@ impl Peers {
         let peer = self.peers.entry(id).or_default();
         match change {
             Change::Dialled(queue) if !queue.is_closed() => {
-                queue.push(&self.greeting);
+                peer.greet(&queue, &self.greeting);
                 (peer.dialled, peer.failure) = (Some(queue), None);
             }
             Change::Dialled(_) => {}
             Change::Accepted(queue) => {
-                queue.push(&self.greeting);
+                peer.greet(&queue, &self.greeting);
                 peer.accepted = Some(queue);
             }
-            Change::DialFailed(news) => peer.failure = peer.dialling.is_some().then_some(news),
+            Change::DialFailed(news) => {
+                (peer.failure, peer.early) = (peer.dialling.is_some().then_some(news), None);
+            }
             Change::Closed(queue) => {
                 let is_it = |open: &mut Arc<Queue>| Arc::ptr_eq(open, &queue);
                 let was_used =
@@ -198,5 +216,20 @@ async fn keep_dialling(local: Arc<Local>, peer: u64, urls: Vec<String>) {
             Err(news) => local.report(peer, Change::DialFailed(news)),
         }
         tokio::time::sleep(REDIAL).await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn early_messages_are_sent_once_after_the_greeting() {
+        let mut peer = Peer { early: Some(vec![Bytes::from("hash?")]), ..Peer::default() };
+        let (first, second) = (Queue::default(), Queue::default());
+        peer.greet(&first, b"hello");
+        peer.greet(&second, b"hello");
+        assert_eq!(first.take_messages(), ["hello", "hash?"]);
+        assert_eq!(second.take_messages(), ["hello"]);
     }
 }

@@ -11,6 +11,7 @@ use actor::{MemberNews, MemberStart};
 use etcdmain::{EtcdFlags, TlsFlags, is_secure};
 use member::{LogEvent, LogMessage, TlsInfo};
 use proto::{Connection, Listener as Role, Metadata};
+use tokio::io::{AsyncBufReadExt as _, BufReader};
 use tokio::task::JoinSet;
 use transport::front::{Client, Front};
 use transport::socket::{Address, Listener, Socket};
@@ -37,7 +38,12 @@ struct Settings {
     role: Role,
     at_metrics: bool,
     tls: Option<Arc<ServerTls>>,
+    /// The address is listed both with and without TLS, so each client chooses.
+    is_mixed: bool,
 }
+
+/// The content type of a TLS handshake record. No HTTP request starts with this byte.
+const TLS_HANDSHAKE: u8 = 0x16;
 
 fn server_tls(
     info: Option<&TlsInfo>,
@@ -74,10 +80,19 @@ impl Listeners {
             (&flags.listen_client_http_urls, Role::Http, false, &client_tls),
             (&flags.listen_metrics_urls, Role::Http, true, &client_tls),
         ] {
-            for url in urls {
-                let listener = Listener::bind(&Address::of_url(url)).await?;
-                let tls = tls.clone().filter(|_| is_secure(url));
-                waiting.push(Port { listener, settings: Settings { role, at_metrics, tls } });
+            let is_for_clients = role != Role::Peers && !at_metrics;
+            for (at, url) in urls.iter().enumerate() {
+                // The client URLs with one address share a socket.
+                let address = Address::of_url(url);
+                let shares = |other: &&String| is_for_clients && Address::of_url(other) == address;
+                if urls[..at].iter().any(|other| shares(&other)) {
+                    continue;
+                }
+                let is_mixed = urls.iter().filter(shares).any(|it| is_secure(it) != is_secure(url));
+                let listener = Listener::bind(&address).await?;
+                let tls = tls.clone().filter(|_| is_mixed || is_secure(url));
+                let settings = Settings { role, at_metrics, tls, is_mixed };
+                waiting.push(Port { listener, settings });
             }
         }
         Ok(Listeners { waiting, served: JoinSet::new() })
@@ -137,8 +152,14 @@ pub(crate) struct Handler {
 }
 
 impl Handler {
-    async fn serve(self, settings: Settings, socket: Socket, remote: Option<SocketAddr>) {
-        let Settings { role, at_metrics, tls } = settings;
+    async fn serve(self, settings: Settings, mut socket: Socket, remote: Option<SocketAddr>) {
+        let Settings { role, at_metrics, mut tls, is_mixed } = settings;
+        if is_mixed {
+            let mut buffered = BufReader::with_capacity(1, socket);
+            let Ok(first) = buffered.fill_buf().await else { return };
+            tls = tls.filter(|_| first == [TLS_HANDSHAKE]);
+            socket = Box::new(buffered);
+        }
         let (socket, common_name) = match &tls {
             None => (socket, None),
             Some(tls) => match tls.accept(socket, remote).await {

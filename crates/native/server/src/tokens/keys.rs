@@ -156,8 +156,10 @@ impl Family {
     fn public_key(self, der: &[u8]) -> Result<Vec<u8>, String> {
         use pki::PublicKey::{Other, P256, Rsa};
         const INTEGER: u8 = 0x02;
-        let key = pki::PublicKey::from_der(der)
-            .or_else(|| Some(pki::Certificate::parse(der).ok()?.public_key));
+        // etcd's JWT library takes no certificate for EdDSA.
+        let certified =
+            pki::Certificate::parse(der).ok().filter(|_| !matches!(self, Family::Ed25519));
+        let key = pki::PublicKey::from_der(der).or(certified.map(|it| it.public_key));
         let bits = match (self, key) {
             (Family::Rsa(_), Some(key @ Rsa(_)))
             | (Family::Ecdsa(_), Some(key @ (P256(_) | Other { is_ec: true, .. })))

@@ -19,5 +19,6 @@ pub mod suite;
 mod test_report;
 pub mod tidy;
 pub mod toolchain;
+pub mod upstream;
 pub mod words;
 pub mod workspace;

@@ -8,7 +8,7 @@ use site::listen::DEFAULT_PORT;
 use xtask::page::{Purpose, build};
 use xtask::serve::{Options, serve};
 use xtask::workspace::Workspace;
-use xtask::{bench, check, compiler, deps, package, soak, tidy};
+use xtask::{bench, check, compiler, deps, package, soak, tidy, upstream};
 
 const USAGE: &str = "\
 usage: cargo xtask COMMAND
@@ -19,7 +19,9 @@ usage: cargo xtask COMMAND
   package        the release build as an archive for static hosts, and as an npm package
   test [CRATE]   all checks and tests, including those in a browser; or those of one crate
   soak [PART]    the long checks: simulation, lessons, generator, properties, page, firefox,
-                 releases, install
+                 releases, upstream, install
+  soak upstream [--suite NAME] [--pairing server|tools] [--test PATTERN] [--jobs N]
+                 a selection of etcd's own test suites: common, e2e, robustness
   bench [NAME]   run one benchmark, or all of them
   tidy           check the source rules only
   deps           check the licences, sources and bans of the dependencies only";
@@ -58,6 +60,9 @@ fn command(words: &[&str]) -> Result<()> {
         ["pack", file] => package::pack(&Workspace::find()?, Path::new(file)),
         ["test"] => check::test(&Workspace::find()?, None),
         ["test", name] => check::test(&Workspace::find()?, Some(name)),
+        ["soak", "upstream", option, ..] if option.starts_with('-') => {
+            upstream::upstream(&Workspace::find()?, &words[2..])
+        }
         ["soak", parts @ ..] => soak::soak(&Workspace::find()?, parts),
         ["bench", names @ ..] => bench::bench(&Workspace::find()?, names),
         ["tidy"] => tidy::check(&Workspace::find()?.root),

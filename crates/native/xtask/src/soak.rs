@@ -11,8 +11,9 @@ use crate::check::{DIST_VARIABLE, GENERATOR, ONE_OF_VARIABLE};
 use crate::compiler::environment;
 use crate::page::{Purpose, build};
 use crate::process::{cargo, exists, output, run, step, step_times, which};
+use crate::upstream::programs::{REAL_ETCD_VARIABLE, build_etcd};
 use crate::workspace::{Crate, Workspace, crates};
-use crate::{axe, browser, package};
+use crate::{axe, browser, package, upstream};
 
 /// The fixed seeds of the long simulation.
 const SEEDS: &str = "1..1000";
@@ -34,7 +35,7 @@ const PROPERTY_CASES: &str = "5000";
 type Part = fn(&Workspace) -> Result<()>;
 
 /// Every part's name, description and function.
-const PARTS: [(&str, &str, Part); 8] = [
+const PARTS: [(&str, &str, Part); 9] = [
     (
         "simulation",
         "fixed and fresh seeds under all checkers, also on machines and with Kubernetes",
@@ -50,6 +51,9 @@ const PARTS: [(&str, &str, Part); 8] = [
     ("page", "all browser tests on the release build, with every lesson and recording", page),
     ("firefox", "the smoke tests in Firefox", firefox),
     ("releases", "requests and files compared with real etcd 3.6 and 3.7", releases),
+    ("upstream", "etcd's own test suites, against our server and our tools", |workspace| {
+        upstream::upstream(workspace, &[])
+    }),
     ("install", "the installed program and the npm package, in a browser", install),
 ];
 
@@ -195,25 +199,12 @@ fn releases(workspace: &Workspace) -> Result<()> {
         return Ok(());
     }
     for release in BUILT_RELEASES {
-        let dir = workspace.scratch(&format!("etcd-{release}"));
-        if !dir.join("go.mod").is_file() {
-            fs::create_dir_all(&dir)?;
-            run(Command::new("go").args(["mod", "init", "programs"]).current_dir(&dir))?;
-        }
-        for (program, module) in
-            [("etcd", "server"), ("etcdctl", "etcdctl"), ("etcdutl", "etcdutl")]
-        {
-            let module = format!("go.etcd.io/etcd/{module}/v3");
-            let wanted = format!("{module}@{release}");
-            run(Command::new("go").args(["get", "-tool", &wanted]).current_dir(&dir))?;
-            let build = ["build", "-o", &format!("bin/{program}"), &module];
-            run(Command::new("go").args(build).current_dir(&dir))?;
-        }
+        let etcd = build_etcd(workspace, release)?;
         let mut command = cargo(&workspace.root);
         command.args(["test", "--locked", "--package", "etcd-lab-tests", "--test", "native"]);
         command.args(["--", "--test-threads=1", "--nocapture", "real_"]);
         command.envs(environment(workspace)?);
-        run(command.env("ETCD_LAB_REAL_ETCD", dir.join("bin/etcd")))?;
+        run(command.env(REAL_ETCD_VARIABLE, etcd))?;
     }
     Ok(())
 }

@@ -1,0 +1,188 @@
+//! `cargo xtask soak upstream`: etcd's own test suites, unchanged, against `etcd-lab`.
+//!
+//! The suites start whatever is called `etcd`, `etcdctl` and `etcdutl` in one directory. Each
+//! [`Pairing`] fills it with our programs on one side and the real ones on the other, so that two
+//! matching mistakes cannot cancel out.
+
+mod exclusions;
+mod go_test;
+pub(crate) mod programs;
+mod runner;
+mod tally;
+
+use std::fs;
+use std::num::NonZeroUsize;
+
+use anyhow::{Context, Result, bail};
+
+use crate::process::step;
+use crate::workspace::Workspace;
+use programs::Programs;
+use runner::Runner;
+use tally::Tally;
+
+/// A Go package of the module `go.etcd.io/etcd/tests/v3`.
+struct Suite {
+    name: &'static str,
+    /// The tests that run unless `--test` selects others.
+    pattern: &'static str,
+    pairings: &'static [Pairing],
+    /// Its few tests are lists of scenarios, so their subtests are counted.
+    counts_subtests: bool,
+}
+
+const BOTH: &[Pairing] = &[Pairing::Server, Pairing::Tools];
+const SUITES: [Suite; 3] = [
+    Suite { name: "common", pattern: "^Test", pairings: BOTH, counts_subtests: false },
+    Suite { name: "e2e", pattern: "^TestCtlV3", pairings: BOTH, counts_subtests: false },
+    Suite {
+        name: "robustness",
+        pattern: "^TestRobustness",
+        pairings: &[Pairing::Server],
+        counts_subtests: true,
+    },
+];
+
+/// The side that is ours.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Pairing {
+    /// Our `etcd` with the real `etcdctl` and `etcdutl`.
+    Server,
+    /// The real `etcd` with our `etcdctl` and `etcdutl`.
+    Tools,
+}
+
+impl Pairing {
+    fn name(self) -> &'static str {
+        match self {
+            Pairing::Server => "server",
+            Pairing::Tools => "tools",
+        }
+    }
+
+    fn named(name: &str) -> Result<Pairing> {
+        let found = BOTH.iter().copied().find(|pairing| pairing.name() == name);
+        found.with_context(|| format!("unknown pairing `{name}`; there are server and tools"))
+    }
+}
+
+impl Suite {
+    fn named(name: &str) -> Result<&'static Suite> {
+        let found = SUITES.iter().find(|suite| suite.name == name);
+        found.with_context(|| format!("unknown suite `{name}`; there are common, e2e, robustness"))
+    }
+}
+
+/// The selection on the command line. The default is everything.
+#[derive(Debug, Default, PartialEq)]
+struct Options {
+    suite: Option<&'static str>,
+    pairing: Option<Pairing>,
+    /// A pattern as for `go test -run`.
+    test: Option<String>,
+    jobs: Option<NonZeroUsize>,
+}
+
+impl Options {
+    fn parse(words: &[&str]) -> Result<Options> {
+        let (mut options, mut words) = (Options::default(), words.iter().copied());
+        while let Some(word) = words.next() {
+            let (name, value) = match word.split_once('=') {
+                Some((name, value)) => (name, Some(value)),
+                None => (word, words.next()),
+            };
+            let value = value.with_context(|| format!("{name} needs a value"));
+            match name {
+                "--suite" => options.suite = Some(Suite::named(value?)?.name),
+                "--pairing" => options.pairing = Some(Pairing::named(value?)?),
+                "--test" => options.test = Some(value?.into()),
+                "--jobs" => {
+                    let jobs = value?.parse().ok();
+                    options.jobs = Some(jobs.context("--jobs takes a positive number")?);
+                }
+                _ => bail!("unknown option {name}; there are --suite, --pairing, --test, --jobs"),
+            }
+        }
+        Ok(options)
+    }
+
+    fn runs(&self) -> Vec<(&'static Suite, Pairing)> {
+        let all = SUITES.iter().flat_map(|suite| suite.pairings.iter().map(move |it| (suite, *it)));
+        all.filter(|(suite, _)| self.suite.is_none_or(|name| name == suite.name))
+            .filter(|(_, pairing)| self.pairing.is_none_or(|chosen| chosen == *pairing))
+            .collect()
+    }
+}
+
+/// Runs the suites that the options select, and prints a table of the results.
+///
+/// # Errors
+/// A test fails without an exclusion, an exclusion names no test, or a suite passes no test at all.
+pub fn upstream(workspace: &Workspace, words: &[&str]) -> Result<()> {
+    let options = Options::parse(words)?;
+    let runs = options.runs();
+    if runs.is_empty() {
+        bail!("that suite does not run in that pairing");
+    }
+    let exclusions = exclusions::parse(exclusions::LIST)?;
+    let programs = step("programs and suites", || Programs::prepare(workspace))?;
+    let runner = Runner::new(options.jobs);
+    // As in `go test -run`, slashes separate the patterns of a test and of its subtests.
+    let (chosen, subtests) = match options.test.as_deref() {
+        Some(test) => test.split_once('/').map_or((Some(test), ""), |(a, b)| (Some(a), b)),
+        None => (None, ""),
+    };
+    let mut tallies = Vec::new();
+    for (suite, pairing) in runs {
+        let package = programs.package(suite.name);
+        let tests = package.list(chosen.unwrap_or(suite.pattern))?;
+        if tests.is_empty() && chosen.is_some() {
+            continue;
+        }
+        let dir = workspace.scratch("upstream").join(format!("{}-{}", suite.name, pairing.name()));
+        let _ = fs::remove_dir_all(&dir);
+        programs.link(pairing, &dir.join("bin"))?;
+        let title = format!("{} with our {}", suite.name, pairing.name());
+        let results = step(&title, || runner.run(&package, (&tests, subtests), &dir))?;
+        println!("   The logs are in {}", dir.display());
+        let excluded = exclusions::of(&exclusions, suite.name, pairing);
+        let mut tally = Tally::new(title, &results, suite.counts_subtests, &excluded);
+        let complete = if subtests.is_empty() { &results[..] } else { &[] };
+        tally.check_exclusions(&excluded, &package.list("^Test")?, complete);
+        tallies.push(tally);
+    }
+    if tallies.is_empty() {
+        bail!("no test matches {}", options.test.unwrap_or_default());
+    }
+    println!("\n{}", tally::table(&tallies));
+    let problems: Vec<String> = tallies.iter().flat_map(Tally::problems).collect();
+    if !problems.is_empty() {
+        bail!("\n  {}", problems.join("\n  "));
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn options_select_suites_and_pairings() {
+        let runs = |words: &[&str]| -> Vec<_> {
+            let runs = Options::parse(words).unwrap().runs();
+            runs.into_iter().map(|(suite, pairing)| (suite.name, pairing.name())).collect()
+        };
+        assert_eq!(runs(&[]).len(), 5);
+        assert_eq!(runs(&["--pairing", "tools"]), [("common", "tools"), ("e2e", "tools")]);
+        assert_eq!(runs(&["--suite=robustness", "--test", "a=b"]), [("robustness", "server")]);
+        for (words, message) in [
+            (&["--suite"][..], "--suite needs a value"),
+            (&["--suite", "unit"], "unknown suite `unit`"),
+            (&["--jobs=0"], "--jobs takes a positive number"),
+            (&["--fast"], "unknown option --fast"),
+        ] {
+            let error = Options::parse(words).unwrap_err().to_string();
+            assert!(error.starts_with(message), "{error}");
+        }
+    }
+}

@@ -1,0 +1,144 @@
+//! Builds real etcd and its test suites from their Go modules, under the target directory.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use anyhow::{Context, Result, bail};
+
+use super::{Pairing, SUITES};
+use crate::process::{cargo, exists, output, run};
+use crate::workspace::Workspace;
+
+/// The release of the suites and of the real programs.
+const RELEASE: &str = "v3.7.4";
+const TESTS_MODULE: &str = "go.etcd.io/etcd/tests/v3";
+/// Each program and the name of its module.
+const PROGRAMS: [(&str, &str); 3] =
+    [("etcd", "server"), ("etcdctl", "etcdctl"), ("etcdutl", "etcdutl")];
+
+/// The path of a real `etcd`, with `etcdctl` and `etcdutl` beside it.
+pub(crate) const REAL_ETCD_VARIABLE: &str = "ETCD_LAB_REAL_ETCD";
+/// A Go module that requires the suites and has them compiled as `NAME.test`.
+const SUITES_VARIABLE: &str = "ETCD_LAB_SUITES";
+/// The path of `etcd-lab`.
+const PROGRAM_VARIABLE: &str = "ETCD_LAB_PROGRAM";
+
+pub(super) struct Programs {
+    ours: PathBuf,
+    real_etcd: PathBuf,
+    suites: PathBuf,
+    /// The suites' source in Go's module cache.
+    source: PathBuf,
+}
+
+/// A compiled suite.
+pub(super) struct Package {
+    pub(super) program: PathBuf,
+    /// The tests find their certificates relative to this directory.
+    pub(super) source: PathBuf,
+}
+
+impl Programs {
+    /// Builds whatever the environment does not name.
+    pub(super) fn prepare(workspace: &Workspace) -> Result<Programs> {
+        if !exists("go") {
+            bail!("go is not installed, and etcd's suites are Go modules: please install Go");
+        }
+        let real_etcd = given_or(REAL_ETCD_VARIABLE, || build_etcd(workspace, RELEASE))?;
+        let version = output(Command::new(&real_etcd).arg("--version"))?;
+        if version.lines().next() != Some(&format!("etcd Version: {}", &RELEASE[1..])) {
+            bail!("{} is not etcd {RELEASE}: unset {REAL_ETCD_VARIABLE}", real_etcd.display());
+        }
+        let suites = given_or(SUITES_VARIABLE, || build_suites(workspace))?;
+        let source = output(&mut go(&suites, &["list", "-m", "-f", "{{.Dir}}", TESTS_MODULE]))?;
+        let ours = given_or(PROGRAM_VARIABLE, || {
+            let build = ["build", "--release", "--locked", "--package", "etcd-lab"];
+            run(cargo(&workspace.root).args(build))?;
+            Ok(workspace.target.join("release/etcd-lab"))
+        })?;
+        Ok(Programs { ours, real_etcd, suites, source: source.trim().into() })
+    }
+
+    pub(super) fn package(&self, suite: &str) -> Package {
+        Package { program: compiled(&self.suites, suite), source: self.source.join(suite) }
+    }
+
+    /// Creates a directory with links to the three programs of a pairing.
+    pub(super) fn link(&self, pairing: Pairing, dir: &Path) -> Result<()> {
+        fs::create_dir_all(dir).with_context(|| format!("cannot create {}", dir.display()))?;
+        for (name, _) in PROGRAMS {
+            let target = match (pairing, name) {
+                (Pairing::Tools, "etcd") => self.real_etcd.clone(),
+                (Pairing::Tools, _) | (Pairing::Server, "etcd") => self.ours.clone(),
+                (Pairing::Server, _) => self.real_etcd.with_file_name(name),
+            };
+            if !target.is_file() {
+                bail!("{} does not exist", target.display());
+            }
+            output(Command::new("ln").arg("-s").arg(target).arg(dir.join(name)))?;
+        }
+        Ok(())
+    }
+}
+
+impl Package {
+    /// The names of the tests that match a pattern.
+    pub(super) fn list(&self, pattern: &str) -> Result<Vec<String>> {
+        let mut command = Command::new(&self.program);
+        let names = output(command.args(["-test.list", pattern]).current_dir(&self.source))?;
+        Ok(names.lines().filter(|name| name.starts_with("Test")).map(String::from).collect())
+    }
+}
+
+fn given_or(variable: &str, build: impl FnOnce() -> Result<PathBuf>) -> Result<PathBuf> {
+    let Some(path) = std::env::var_os(variable) else { return build() };
+    fs::canonicalize(&path).with_context(|| format!("{variable}={}", path.to_string_lossy()))
+}
+
+fn go(dir: &Path, args: &[&str]) -> Command {
+    let mut command = Command::new("go");
+    command.args(args).current_dir(dir);
+    command
+}
+
+/// A Go module of our own, which exists only to require etcd's.
+fn go_module(workspace: &Workspace, name: &str) -> Result<PathBuf> {
+    let dir = workspace.scratch(name);
+    if !dir.join("go.mod").is_file() {
+        fs::create_dir_all(&dir)?;
+        run(&mut go(&dir, &["mod", "init", "programs"]))?;
+    }
+    Ok(dir)
+}
+
+/// Builds the three programs of a release unless they exist, and returns the path of `etcd`.
+pub(crate) fn build_etcd(workspace: &Workspace, release: &str) -> Result<PathBuf> {
+    let dir = go_module(workspace, &format!("etcd-{release}"))?;
+    for (program, module) in PROGRAMS {
+        let (path, module) = (format!("bin/{program}"), format!("go.etcd.io/etcd/{module}/v3"));
+        if !dir.join(&path).is_file() {
+            run(&mut go(&dir, &["get", "-tool", &format!("{module}@{release}")]))?;
+            run(&mut go(&dir, &["build", "-o", &path, &module]))?;
+        }
+    }
+    Ok(dir.join("bin/etcd"))
+}
+
+fn compiled(dir: &Path, suite: &str) -> PathBuf {
+    dir.join(format!("{suite}.test"))
+}
+
+fn build_suites(workspace: &Workspace) -> Result<PathBuf> {
+    let dir = go_module(workspace, &format!("etcd-tests-{RELEASE}"))?;
+    let missing = SUITES.iter().map(|it| it.name).filter(|name| !compiled(&dir, name).is_file());
+    for name in missing {
+        let package = format!("{TESTS_MODULE}/{name}");
+        run(&mut go(&dir, &["get", "-t", &format!("{package}@{RELEASE}")]))?;
+        // The tag makes `common` start processes instead of embedding etcd.
+        let tags = if name == "common" { "-tags=e2e" } else { "-tags=" };
+        let mut build = go(&dir, &["test", "-mod=mod", "-c", tags, "-o"]);
+        run(build.arg(compiled(&dir, name)).arg(package))?;
+    }
+    Ok(dir)
+}

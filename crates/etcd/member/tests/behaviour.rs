@@ -9,6 +9,7 @@ mod auth;
 mod election;
 mod files;
 mod gateway;
+mod health;
 mod http_notes;
 mod kv;
 mod lease;

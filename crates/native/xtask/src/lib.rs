@@ -13,6 +13,7 @@ pub mod deps;
 pub mod package;
 pub mod page;
 pub mod process;
+pub mod real_clients;
 pub mod serve;
 pub mod soak;
 pub mod suite;

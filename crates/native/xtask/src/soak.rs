@@ -13,7 +13,7 @@ use crate::page::{Purpose, build};
 use crate::process::{cargo, exists, output, run, step, step_times, which};
 use crate::upstream::programs::{REAL_ETCD_VARIABLE, build_etcd};
 use crate::workspace::{Crate, Workspace, crates};
-use crate::{axe, browser, package, upstream};
+use crate::{axe, browser, package, real_clients, upstream};
 
 /// The fixed seeds of the long simulation.
 const SEEDS: &str = "1..1000";
@@ -35,7 +35,7 @@ const PROPERTY_CASES: &str = "5000";
 type Part = fn(&Workspace) -> Result<()>;
 
 /// Every part's name, description and function.
-const PARTS: [(&str, &str, Part); 9] = [
+const PARTS: [(&str, &str, Part); 11] = [
     (
         "simulation",
         "fixed and fresh seeds under all checkers, also on machines and with Kubernetes",
@@ -54,6 +54,16 @@ const PARTS: [(&str, &str, Part); 9] = [
     ("upstream", "etcd's own test suites, against our server and our tools", |workspace| {
         upstream::upstream(workspace, &[])
     }),
+    (
+        "clients",
+        "the client examples, and the tests of three client libraries",
+        real_clients::clients,
+    ),
+    (
+        "kubernetes-real",
+        "a real control plane on three members, and envtest",
+        real_clients::kubernetes,
+    ),
     ("install", "the installed program and the npm package, in a browser", install),
 ];
 
@@ -65,7 +75,7 @@ pub fn soak(workspace: &Workspace, names: &[&str]) -> Result<()> {
     for name in names {
         if !PARTS.iter().any(|(known, ..)| known == name) {
             let known: Vec<_> =
-                PARTS.iter().map(|(name, what, _)| format!("  {name:<12} {what}")).collect();
+                PARTS.iter().map(|(name, what, _)| format!("  {name:<16} {what}")).collect();
             bail!("unknown part: {name}; there are\n{}", known.join("\n"));
         }
     }

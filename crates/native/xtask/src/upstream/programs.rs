@@ -45,18 +45,10 @@ impl Programs {
         if !exists("go") {
             bail!("go is not installed, and etcd's suites are Go modules: please install Go");
         }
-        let real_etcd = given_or(REAL_ETCD_VARIABLE, || build_etcd(workspace, RELEASE))?;
-        let version = output(Command::new(&real_etcd).arg("--version"))?;
-        if version.lines().next() != Some(&format!("etcd Version: {}", &RELEASE[1..])) {
-            bail!("{} is not etcd {RELEASE}: unset {REAL_ETCD_VARIABLE}", real_etcd.display());
-        }
+        let real_etcd = real_etcd(workspace)?;
         let suites = given_or(SUITES_VARIABLE, || build_suites(workspace))?;
         let source = output(&mut go(&suites, &["list", "-m", "-f", "{{.Dir}}", TESTS_MODULE]))?;
-        let ours = given_or(PROGRAM_VARIABLE, || {
-            let build = ["build", "--release", "--locked", "--package", "etcd-lab"];
-            run(cargo(&workspace.root).args(build))?;
-            Ok(workspace.target.join("release/etcd-lab"))
-        })?;
+        let ours = lab_program(workspace)?;
         Ok(Programs { ours, real_etcd, suites, source: source.trim().into() })
     }
 
@@ -91,7 +83,27 @@ impl Package {
     }
 }
 
-fn given_or(variable: &str, build: impl FnOnce() -> Result<PathBuf>) -> Result<PathBuf> {
+/// The path of the real `etcd`, with `etcdctl` and `etcdutl` beside it.
+pub(crate) fn real_etcd(workspace: &Workspace) -> Result<PathBuf> {
+    let real_etcd = given_or(REAL_ETCD_VARIABLE, || build_etcd(workspace, RELEASE))?;
+    let version = output(Command::new(&real_etcd).arg("--version"))?;
+    if version.lines().next() != Some(&format!("etcd Version: {}", &RELEASE[1..])) {
+        bail!("{} is not etcd {RELEASE}: unset {REAL_ETCD_VARIABLE}", real_etcd.display());
+    }
+    Ok(real_etcd)
+}
+
+/// The path of `etcd-lab`.
+pub(crate) fn lab_program(workspace: &Workspace) -> Result<PathBuf> {
+    given_or(PROGRAM_VARIABLE, || {
+        let build = ["build", "--release", "--locked", "--package", "etcd-lab"];
+        run(cargo(&workspace.root).args(build))?;
+        Ok(workspace.target.join("release/etcd-lab"))
+    })
+}
+
+/// The path that an environment variable names, or else the result of `build`.
+pub(crate) fn given_or(variable: &str, build: impl FnOnce() -> Result<PathBuf>) -> Result<PathBuf> {
     let Some(path) = std::env::var_os(variable) else { return build() };
     fs::canonicalize(&path).with_context(|| format!("{variable}={}", path.to_string_lossy()))
 }

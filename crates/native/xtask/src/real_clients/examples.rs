@@ -1,0 +1,87 @@
+//! Builds and runs the programs in `docs/examples`.
+
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use anyhow::Result;
+
+use super::{Setup, copy_texts};
+use crate::process::run;
+
+/// Copies an example, so that building it leaves no lock file in the checkout.
+fn copy(setup: &Setup<'_>, name: &str) -> Result<PathBuf> {
+    let dir = setup.dir.join("examples").join(name);
+    copy_texts(&setup.workspace.root.join("docs/examples").join(name), &dir)?;
+    Ok(dir)
+}
+
+/// Compiles the tests of a Go example. Modules cannot be fetched in the scripts' network namespace.
+fn compile_go_tests(setup: &Setup<'_>, dir: &Path, name: &str) -> Result<PathBuf> {
+    let tests = setup.bin(name);
+    run(Command::new("go").args(["mod", "tidy"]).current_dir(dir))?;
+    run(Command::new("go").args(["test", "-c", "-o"]).arg(&tests).current_dir(dir))?;
+    Ok(tests)
+}
+
+pub(super) fn go(setup: &Setup<'_>) -> Result<()> {
+    let (dir, program) = (copy(setup, "go")?, setup.bin("example-go"));
+    let fault_tests = compile_go_tests(setup, &dir, "faults.test")?;
+    run(Command::new("go")
+        .args(["build", "-buildvcs=false", "-o"])
+        .arg(&program)
+        .current_dir(&dir))?;
+    run(setup.script("examples.sh", &[])?.arg("Go").arg(program))?;
+    run(setup.script("isolated.sh", &[])?.arg(fault_tests).arg("-test.v"))
+}
+
+/// Needs the packages that [`super::libraries::python`] installs.
+pub(super) fn python(setup: &Setup<'_>) -> Result<()> {
+    let program = setup.workspace.root.join("docs/examples/python/example.py");
+    run(setup.script("examples.sh", &[])?.arg("Python").arg(setup.python()).arg(program))
+}
+
+pub(super) fn rust(setup: &Setup<'_>) -> Result<()> {
+    run(setup.cargo(&copy(setup, "rust")?).args(["build", "--quiet"]))?;
+    run(setup.script("examples.sh", &[])?.arg("Rust").arg(setup.dir.join("cargo/debug/example")))
+}
+
+pub(super) fn envtest(setup: &Setup<'_>, kubernetes: &Path) -> Result<()> {
+    let tests = compile_go_tests(setup, &copy(setup, "envtest")?, "envtest.test")?;
+    let mut command = setup.script("isolated.sh", &[])?;
+    command.env("KUBEBUILDER_ASSETS", kubernetes).env("TEST_ASSET_ETCD", setup.bin("etcd"));
+    // The defaults of 20 seconds are too short for an API server on a busy machine.
+    command.env("KUBEBUILDER_CONTROLPLANE_START_TIMEOUT", "5m");
+    command.env("KUBEBUILDER_CONTROLPLANE_STOP_TIMEOUT", "5m");
+    run(command.arg(tests).arg("-test.v"))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs::read_to_string;
+
+    use super::*;
+
+    /// On the page, `<!-- examples/FILE -->` marks the next code block as an excerpt of that file.
+    #[test]
+    fn the_code_in_the_guide_is_taken_from_the_tested_files() {
+        let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../docs");
+        let page = read_to_string(docs.join("real-clients.md")).unwrap();
+        let parts: Vec<&str> = page.split("```").collect();
+        let mut excerpts = 0;
+        for pair in parts.chunks_exact(2) {
+            let (language, code) = pair[1].split_once('\n').unwrap();
+            if language == "console" {
+                continue;
+            }
+            let marker = pair[0].trim_end().lines().last().unwrap_or_default();
+            let file = marker.strip_prefix("<!-- ").and_then(|rest| rest.strip_suffix(" -->"));
+            let file = file.unwrap_or_else(|| panic!("no file is named for:\n{code}"));
+            let unindented =
+                |text: &str| text.lines().map(str::trim).collect::<Vec<_>>().join("\n");
+            let source = unindented(&read_to_string(docs.join(file)).unwrap());
+            assert!(source.contains(&unindented(code)), "{file} does not contain:\n{code}");
+            excerpts += 1;
+        }
+        assert!(excerpts >= 3, "the guide has only {excerpts} examples");
+    }
+}

@@ -8,6 +8,8 @@
 mod auth;
 mod election;
 mod files;
+mod gateway;
+mod health;
 mod http_notes;
 mod kv;
 mod lease;

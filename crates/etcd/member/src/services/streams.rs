@@ -13,10 +13,10 @@ use proto::{Code, Metadata, Profile, Status, error, method};
 
 use super::clients::Kind;
 use super::context::ServiceContext;
-use super::maintenance::send_database;
+use super::maintenance::snapshot;
 use super::proposals::Recipient;
 use super::routes::Services;
-use super::{Caller, decode, range_stream, unknown_method};
+use super::{Caller, decode, health, range_stream, unknown_method};
 use crate::CallId;
 use crate::body::{Body, Header};
 
@@ -36,19 +36,15 @@ impl Services {
             method::maintenance::SNAPSHOT => Kind::Snapshot,
             method::kv::RANGE_STREAM if ctx.flags.profile >= Profile::V3_7 => Kind::Range,
             method::election::OBSERVE => Kind::Observe { asked: false },
+            health::WATCH => Kind::Health { asked: false },
             proto::http::METHOD => Kind::Http { asked: false },
             other => return ctx.reply(call, Err(unknown_method(other))),
         };
         if let Kind::Http { .. } = kind {
             return ctx.clients.streams.insert(call, metadata, kind);
         }
-        // Since 3.5 a learner serves Snapshot.
-        let gives = matches!(kind, Kind::Snapshot) && ctx.flags.profile >= Profile::V3_5;
-        if ctx.is_learner() && !gives {
-            return ctx.reply(call, Err(ctx.not_for_learners()));
-        }
-        if metadata.require_leader && ctx.raft.leader().is_none() {
-            return ctx.reply(call, Err(error::no_leader()));
+        if let Err(status) = admit_stream(ctx, matches!(kind, Kind::Snapshot), &metadata) {
+            return ctx.reply(call, Err(status));
         }
         if matches!(kind, Kind::Watch) {
             self.watch.open(ctx, call);
@@ -63,8 +59,14 @@ impl Services {
             Kind::Snapshot => {
                 let metadata = stream.metadata.clone();
                 ctx.clients.streams.remove(call);
-                let sent = ctx.check_root(&metadata).and_then(|()| send_database(ctx, call));
-                return ctx.reply(call, sent.map(|()| Bytes::new()));
+                let pieces = ctx.check_root(&metadata).and_then(|()| snapshot(ctx));
+                let sent = pieces.map(|pieces| {
+                    for piece in pieces {
+                        ctx.out.message(call, piece);
+                    }
+                    Bytes::new()
+                });
+                return ctx.reply(call, sent);
             }
             Kind::Range => {
                 let (to, metadata) = (Recipient::RangeStream(call), stream.metadata.clone());
@@ -73,7 +75,13 @@ impl Services {
                 return self.deliver(ctx, to, answer);
             }
             // A second request is never read.
-            Kind::Observe { asked: true } | Kind::Http { asked: true } => Ok(()),
+            Kind::Observe { asked: true }
+            | Kind::Http { asked: true }
+            | Kind::Health { asked: true } => Ok(()),
+            Kind::Health { asked } => {
+                *asked = true;
+                health::watch(message).map(|response| ctx.out.message(call, response))
+            }
             Kind::Http { asked } => {
                 *asked = true;
                 let metadata = stream.metadata.clone();
@@ -83,7 +91,8 @@ impl Services {
             Kind::Observe { asked } => {
                 *asked = true;
                 let metadata = stream.metadata.clone();
-                self.recipes.observe(ctx, &mut self.watch, call, metadata, message)
+                let caller = Caller { to: Recipient::Call(call), metadata: &metadata };
+                self.recipes.observe(ctx, &mut self.watch, caller, message)
             }
             Kind::KeepAlive { queue, .. } => match decode::<LeaseKeepAliveRequest>(message) {
                 Ok(request) => {
@@ -156,10 +165,13 @@ impl Services {
                 *closing = true;
                 return;
             }
-            Kind::Observe { asked: true } | Kind::Http { asked: true } => return,
-            Kind::Observe { asked: false } | Kind::Snapshot | Kind::Range => {
-                Err(Status::new(Code::Unknown, "EOF"))
-            }
+            Kind::Observe { asked: true }
+            | Kind::Http { asked: true }
+            | Kind::Health { asked: true } => return,
+            Kind::Observe { asked: false }
+            | Kind::Health { asked: false }
+            | Kind::Snapshot
+            | Kind::Range => Err(Status::new(Code::Unknown, "EOF")),
             Kind::KeepAlive { .. } | Kind::Watch | Kind::Http { .. } => Ok(Bytes::new()),
         };
         self.close_stream(ctx, call);
@@ -186,7 +198,25 @@ impl Services {
             }
             Some(Kind::Observe { .. }) => self.recipes.end(&mut self.watch, call),
             Some(Kind::Http { .. }) => self.http.cancel(ctx, call),
-            Some(Kind::KeepAlive { .. } | Kind::Snapshot | Kind::Range) | None => {}
+            Some(Kind::KeepAlive { .. } | Kind::Health { .. } | Kind::Snapshot | Kind::Range)
+            | None => {}
         }
     }
+}
+
+/// The checks of etcd's stream interceptor.
+pub(super) fn admit_stream(
+    ctx: &ServiceContext<'_>,
+    is_snapshot: bool,
+    metadata: &Metadata,
+) -> Result<(), Status> {
+    // Since 3.5 a learner serves Snapshot.
+    let is_for_learners = is_snapshot && ctx.flags.profile >= Profile::V3_5;
+    if ctx.is_learner() && !is_for_learners {
+        return Err(ctx.not_for_learners());
+    }
+    if metadata.require_leader && ctx.raft.leader().is_none() {
+        return Err(error::no_leader());
+    }
+    Ok(())
 }

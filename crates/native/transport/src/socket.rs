@@ -75,14 +75,27 @@ impl fmt::Display for Address {
 /// # Errors
 /// Go's message, such as `dial tcp 127.0.0.1:2379: connect: connection refused`.
 pub async fn dial(address: &Address) -> Result<Socket, String> {
+    Ok(connect(address).await?.0)
+}
+
+/// The same, with the remote and the local address of a TCP connection.
+///
+/// # Errors
+/// As for [`dial`].
+pub async fn connect(
+    address: &Address,
+) -> Result<(Socket, Option<(SocketAddr, SocketAddr)>), String> {
     if let Address::Unix(path) = address {
         let failed = |error| format!("dial unix {path}: connect: {}", go_error(&error));
-        return unix::dial(path).await.map_err(failed);
+        return Ok((unix::dial(path).await.map_err(failed)?, None));
     }
     let mut first_error = None;
     for candidate in address.resolve().await.map_err(|why| format!("dial tcp: {why}"))? {
         match TcpStream::connect(candidate).await {
-            Ok(stream) => return Ok(without_delay(stream)),
+            Ok(stream) => {
+                let addresses = stream.local_addr().ok().map(|local| (candidate, local));
+                return Ok((without_delay(stream), addresses));
+            }
             Err(error) => first_error
                 .get_or_insert(format!("dial tcp {candidate}: connect: {}", go_error(&error))),
         };

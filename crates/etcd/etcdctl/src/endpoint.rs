@@ -1,13 +1,15 @@
 //! Parses endpoints for dialling (clientv3's `ParseEndpoint`, Go's `net.Dial`), with gRPC's
 //! messages for invalid ones.
 //!
-//! Left out: service names as ports, and DNS. A name that the host does not know fails to resolve.
+//! Left out: service names as ports, and DNS. In the lab, a name that the host does not know fails
+//! to resolve, and no Unix socket exists.
 
 use core::net::IpAddr;
 
 use golang::url::Url;
 use proto::{Profile, Release};
 
+use crate::dial::Address;
 use crate::system::System;
 
 /// A parsed endpoint.
@@ -19,6 +21,8 @@ pub(crate) struct Endpoint {
     pub(crate) address: Result<String, String>,
     /// To be called with TLS.
     pub(crate) secure: bool,
+    /// `host` is the path of a socket file.
+    is_unix: bool,
 }
 
 impl Endpoint {
@@ -26,7 +30,7 @@ impl Endpoint {
     pub(crate) fn parse(endpoint: &str, tls: bool, release: Release) -> Self {
         let (scheme, host) = split(endpoint, release);
         let secure = match scheme {
-            "" => tls,
+            "" | "unix" => tls,
             scheme => matches!(scheme, "https" | "unixs"),
         };
         let address = match scheme {
@@ -37,7 +41,15 @@ impl Endpoint {
             _ => Err("dial: unknown network ".to_string()),
         };
         let address = address.map_err(|why| format!("transport: Error while dialing {why}"));
-        Endpoint { host, address, secure }
+        Endpoint { host, address, secure, is_unix: matches!(scheme, "unix" | "unixs") }
+    }
+
+    /// The address for a real connection, or why there is none.
+    pub(crate) fn socket(&self) -> Result<Address, String> {
+        match self.is_unix {
+            true => Ok(Address::Unix(self.host.clone())),
+            false => self.address.clone().map(|_| Address::Tcp(self.host.clone())),
+        }
     }
 
     /// gRPC's message for a refused connection.
@@ -65,7 +77,12 @@ pub(crate) fn refusal(system: &dyn System, host: &str) -> String {
 /// Splits into scheme and host. Anything that is not a URL is a host.
 fn split(endpoint: &str, release: Release) -> (&str, String) {
     let Some((scheme, rest)) = endpoint.split_once("://") else {
-        return ("", endpoint.to_string());
+        return match endpoint.split_once(':') {
+            Some((scheme @ ("unix" | "unixs"), path)) if release.profile >= Profile::V3_5 => {
+                (scheme, path.to_string())
+            }
+            _ => ("", endpoint.to_string()),
+        };
     };
     let authority = rest.split(['/', '?', '#']).next().unwrap_or(rest);
     let name_ok = scheme.starts_with(|c: char| c.is_ascii_alphabetic())
@@ -160,6 +177,14 @@ mod tests {
             let why = format!("transport: Error while dialing {why}");
             assert_eq!((parsed.host.as_str(), parsed.address), (host, Err(why)), "{endpoint}");
         }
+    }
+
+    #[test]
+    fn a_socket_file_needs_no_slashes_since_3_5() {
+        let socket =
+            |profile: Profile| Endpoint::parse("unix:a", false, profile.release()).socket();
+        assert_eq!(socket(Profile::V3_5), Ok(Address::Unix("a".into())));
+        assert!(socket(Profile::V3_4).is_err());
     }
 
     #[test]

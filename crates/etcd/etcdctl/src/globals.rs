@@ -7,6 +7,7 @@ use proto::Profile;
 
 use crate::client::{Client, Config, Deadline, Login, MAX_SEND_BYTES, Tls, TlsFiles};
 use crate::commands::{Run, watch};
+use crate::dial::KeepAlive;
 use crate::exit::Exit;
 use crate::printers::Display;
 use crate::process::{Invocation, not_yet};
@@ -140,7 +141,10 @@ impl<'a> Invocation<'a> {
 
     /// Endpoints and login from the flags.
     pub(crate) async fn config(&self) -> Result<Config, Exit> {
-        Ok(Config { login: self.login().await?, ..self.plain_config()? })
+        match self.flags.text("auth-jwt-token") {
+            "" => Ok(Config { login: self.login().await?, ..self.plain_config()? }),
+            token => Ok(Config { token: Some(token.to_string()), ..self.plain_config()? }),
+        }
     }
 
     /// The same without the login.
@@ -158,7 +162,9 @@ impl<'a> Invocation<'a> {
             endpoints: self.flags.slice("endpoints"),
             tls: None,
             dial_timeout_ns: self.flags.duration_ns("dial-timeout"),
+            keep_alive: self.keep_alive(),
             login: None,
+            token: None,
             has_logger: false,
             max_send_bytes: match self.flags.int("max-request-bytes") {
                 0 => MAX_SEND_BYTES,
@@ -169,6 +175,11 @@ impl<'a> Invocation<'a> {
                 bytes => usize::try_from(bytes).unwrap_or(0),
             },
         })
+    }
+
+    pub(crate) fn keep_alive(&self) -> Option<KeepAlive> {
+        let ns = |flag| self.flags.duration_ns(flag);
+        KeepAlive::from_ns(ns("keepalive-time"), ns("keepalive-timeout"))
     }
 
     /// `--user name:password`, `--user name --password password`, or a password prompt. There is no
@@ -209,8 +220,8 @@ impl<'a> Invocation<'a> {
         if files.is_empty() && self.flags.bool(&name("insecure-transport")) && !says_more {
             return Ok(None);
         }
-        let mut tls = files.load(self.system.files()).map_err(Exit::bad_args)?;
-        tls.insecure_skip_verify = skips;
+        let mut tls = files.load(self.system).map_err(Exit::bad_args)?;
+        tls.skip_verify(skips);
         Ok(Some(Tls::new(tls)))
     }
 }

@@ -6,7 +6,8 @@
 //! command tree, usage errors), `commands` (one file each), `client` (clientv3: endpoints,
 //! deadlines, retries, watches, leases, recipes) and `printers` (one file per `-w` format).
 //! `cobra`, `help`, `table` and crate `golang` replace the Go libraries whose output is visible.
-//! `v2` is the largely separate tool for the v2 API. `memory` is a system for tests.
+//! `v2` is the largely separate tool for the v2 API. `dial` is the interface to a real
+//! network, and `memory` is a system for tests.
 //!
 //! Arguments, variables, paths and input lines may hold any bytes, encoded with
 //! [`golang::strings::carry`].
@@ -18,6 +19,7 @@ mod client;
 mod cobra;
 mod commands;
 mod data_dir;
+pub mod dial;
 mod endpoint;
 mod exit;
 pub mod files;

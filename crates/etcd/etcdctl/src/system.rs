@@ -3,7 +3,8 @@
 //!
 //! The real tool gets these from the operating system and grpc-go. Here they come through
 //! [`System`], so that the same commands run in the lab (virtual time and network), natively, and
-//! in tests against [`Memory`](crate::memory::Memory). Files have a separate trait.
+//! in tests against [`Memory`](crate::memory::Memory). Files and real connections have
+//! separate traits.
 
 use std::future::Future;
 use std::pin::Pin;
@@ -12,6 +13,7 @@ use bytes::Bytes;
 use golang::strings::carry;
 use proto::{Metadata, Profile, Release, Status};
 
+use crate::dial::Dialer;
 use crate::files::Files;
 
 /// A single-threaded future that needs no waker, because the executor polls the whole tree.
@@ -57,9 +59,20 @@ pub trait Stream {
     fn next(&self) -> LocalFuture<'_, Result<Option<Bytes>, CallError>>;
 }
 
+/// A stream that could not be opened.
+impl Stream for CallError {
+    fn send(&self, _message: Bytes) {}
+
+    fn close_send(&self) {}
+
+    fn next(&self) -> LocalFuture<'_, Result<Option<Bytes>, CallError>> {
+        Box::pin(async { Err(self.clone()) })
+    }
+}
+
 /// The host of one etcdctl process.
 ///
-/// All times are virtual. Dropping a future that a method returned cancels its operation.
+/// In the lab, all times are virtual. Dropping a future that a method returned cancels its operation.
 /// Implementations must resolve futures only in an order that their own inputs determine.
 pub trait System {
     /// The release whose etcdctl this is.
@@ -77,6 +90,8 @@ pub trait System {
     fn read_line(&self) -> LocalFuture<'_, Option<Vec<u8>>>;
     /// A person is at standard input.
     fn is_terminal(&self) -> bool;
+    /// Turns the terminal's echo off for a password, and on again.
+    fn set_echo(&self, _is_on: bool) {}
     /// Writes to standard output or standard error. Never fails and never waits.
     fn print(&self, stderr: bool, text: &[u8]);
     /// Monotonic time in microseconds.
@@ -89,21 +104,30 @@ pub trait System {
     fn resolve(&self, _name: &str) -> Option<String> {
         None
     }
+    /// The host's real network. Without one, `call` and `open` carry all traffic, including a
+    /// simulated TLS handshake. With one, they are never used.
+    fn dialer(&self) -> Option<&dyn Dialer> {
+        None
+    }
     /// A unary call: gRPC's full path `method` at `address` (`host:port`), message in, message out.
     fn call<'a>(
         &'a self,
-        address: &'a str,
-        method: &'static str,
-        metadata: Metadata,
-        request: Bytes,
-    ) -> LocalFuture<'a, Result<Bytes, CallError>>;
+        _address: &'a str,
+        _method: &'static str,
+        _metadata: Metadata,
+        _request: Bytes,
+    ) -> LocalFuture<'a, Result<Bytes, CallError>> {
+        Box::pin(async { Err(CallError::Refused) })
+    }
     /// Opens a stream. A connection failure is reported by its `next`.
     fn open<'a>(
         &'a self,
-        address: &str,
-        method: &'static str,
-        metadata: Metadata,
-    ) -> Box<dyn Stream + 'a>;
+        _address: &str,
+        _method: &'static str,
+        _metadata: Metadata,
+    ) -> Box<dyn Stream + 'a> {
+        Box::new(CallError::Refused)
+    }
     /// Resolves at the next SIGINT or SIGTERM. From the first poll until the future is dropped such
     /// a signal no longer ends the process by itself (Go's signal.Notify).
     fn signal(&self) -> LocalFuture<'_, Signal>;
@@ -117,22 +141,24 @@ pub trait System {
     /// Resolves once no other process holds the lock on the database at `path`, or immediately for
     /// any other file. Later reads see the holder's final writes.
     fn lock_file<'a>(&'a self, path: &'a str) -> LocalFuture<'a, ()>;
-    /// Sixty-four random bits from the session's seed.
+    /// Sixty-four random bits from the session's seed, or from the operating system.
     fn random_u64(&self) -> u64;
 }
 
-/// Prompts for a line without echo (`speakeasy`); end of input gives an empty line. `stty`, which
-/// disables the echo, prints an error when standard input is not a terminal.
+/// Prompts for a line without echo (`speakeasy`) and trims it; end of input gives an empty line.
+/// `stty`, which disables the echo, prints an error when standard input is not a terminal.
 pub(crate) async fn ask(system: &dyn System, prompt: &str) -> String {
     let hide = || {
         if !system.is_terminal() {
             system.print(true, b"stty: 'standard input': Inappropriate ioctl for device\n");
         }
     };
+    system.set_echo(false);
     system.print(false, prompt.as_bytes());
     hide();
     let line = system.read_line().await.unwrap_or_default();
+    system.set_echo(true);
     hide();
     system.print(false, b"\n");
-    carry(&line).trim_end_matches(['\r', '\n']).to_string()
+    carry(&line).trim().to_string()
 }

@@ -4,10 +4,12 @@
 //! A call waits for a connection until its deadline, as etcd's `WaitForReady` does: endpoints that
 //! refuse are tried again after gRPC's back-off, others in turn. An endpoint that accepts and never
 //! answers holds its call until the deadline. `wire` opens streams; `watcher`, `keep_alive` and
-//! `recipes` are built on them; `tls` makes the connections of endpoints that want it. Left out:
-//! keep-alive pings, and dialling all endpoints at once.
+//! `recipes` are built on them; `tls` makes the connections of endpoints that want it. Keep-alive
+//! pings, and dialling all endpoints at once, exist only with the real connections of `channel`.
 
+mod channel;
 mod keep_alive;
+mod log;
 mod maintenance;
 mod mirror;
 mod range;
@@ -24,15 +26,15 @@ use prost::Message;
 use proto::etcdserverpb::{AuthenticateRequest, AuthenticateResponse};
 use proto::{Code, Metadata, Profile, Status, error, method};
 
+use crate::dial::{DialError, KeepAlive};
 use crate::endpoint::Endpoint;
 use crate::exit::Exit;
 use crate::system::{CallError, LocalFuture, System};
 use crate::task::{self, ChangeCounter};
-use golang::json::string;
-use golang::quote::{log_string, quote};
-use golang::time::{iso8601_ms, iso8601_us, seconds};
-use golang::zap::json_line;
+use golang::quote::quote;
 
+use channel::{Channel, State, dial_failure};
+use log::Failed;
 use tls::{HandshakeError, is_closed};
 
 pub(crate) use keep_alive::{keep_alive, keep_alive_once};
@@ -59,11 +61,14 @@ pub(crate) struct Config {
     /// As given: `host:port`, `http://...`, `https://...`, `unix:...`.
     pub(crate) endpoints: Vec<String>,
     /// TLS settings, which also apply to endpoints without a scheme. Without them an `https`
-    /// endpoint is verified against an empty CA pool.
+    /// endpoint is verified against the system's CAs.
     pub(crate) tls: Option<Tls>,
     /// Time for the login; zero and less is no limit.
     pub(crate) dial_timeout_ns: i64,
+    pub(crate) keep_alive: Option<KeepAlive>,
     pub(crate) login: Option<Login>,
+    /// `--auth-jwt-token`, which replaces the login.
+    pub(crate) token: Option<String>,
     /// Whether the tool passes its logger, which has a different format from the client's. From 3.5
     /// on.
     pub(crate) has_logger: bool,
@@ -180,6 +185,7 @@ struct Peer {
     refusal: RefCell<Option<Refusal>>,
     /// The open TLS session.
     session: Cell<Option<u64>>,
+    state: RefCell<State>,
 }
 
 struct Refusal {
@@ -250,12 +256,12 @@ impl<'a> Client<'a> {
             system,
             profile: system.profile(),
             endpoints: peers.collect(),
+            token: RefCell::new(config.token.clone()),
             config,
             target,
             local_port,
             direct,
             turn: Cell::new(0),
-            token: RefCell::default(),
             changes: ChangeCounter::default(),
         }
     }
@@ -379,11 +385,11 @@ impl<'a> Client<'a> {
         reached: &mut Option<usize>,
     ) -> Result<Bytes, Status> {
         loop {
-            let (index, address) = self.ready(deadline).await?;
+            let (index, channel) = self.ready(deadline).await?;
             *reached = Some(index);
             check_size("trying to send", request.len(), self.config.max_send_bytes)?;
             let work =
-                self.system.call(address, method, self.metadata(index, false), request.clone());
+                channel.call(self.system, method, self.metadata(index, false), request.clone());
             let answer = task::before(work, deadline.expires(self.system)).await;
             match answer {
                 None => {
@@ -408,8 +414,11 @@ impl<'a> Client<'a> {
         }
     }
 
-    /// Waits for an endpoint that may be tried: its index and address.
-    async fn ready(&self, deadline: Deadline) -> Result<(usize, &str), Status> {
+    /// Waits for an endpoint that may be tried: its index and channel.
+    async fn ready(&self, deadline: Deadline) -> Result<(usize, Channel<'_>), Status> {
+        if let Some(dialer) = self.system.dialer() {
+            return Box::pin(self.connected(dialer, deadline)).await;
+        }
         loop {
             let now_us = self.system.now_us();
             let left_us = deadline.left_us(self.system);
@@ -419,7 +428,7 @@ impl<'a> Client<'a> {
             match self.pick(now_us) {
                 Ok((index, address)) => {
                     if self.connect(index, address, deadline).await? {
-                        return Ok((index, address));
+                        return Ok((index, Channel::Simulated(address)));
                     }
                 }
                 Err(retry_at_us) => {
@@ -441,7 +450,7 @@ impl<'a> Client<'a> {
             return Ok(true);
         }
         let tls = self.config.tls.clone().unwrap_or_default();
-        let work = tls::handshake(self.system, address, &peer.endpoint.host, &tls);
+        let work = tls::handshake(self.system, address, &peer.endpoint.host, &tls.simulated);
         match task::before(work, deadline.expires(self.system)).await {
             None => return Err(self.expired()),
             Some(Ok(session)) => {
@@ -450,18 +459,22 @@ impl<'a> Client<'a> {
             }
             Some(Err(HandshakeError::Refused)) => self.refused(index),
             Some(Err(HandshakeError::Failed(why))) => {
-                let why = format!("transport: authentication handshake failed: {why}");
-                peer.refused(self.system, connection_error(&why));
+                peer.refused(self.system, dial_failure(&DialError::Handshake(why), self.profile));
             }
         }
         Ok(false)
     }
 
-    /// Records a refused connection.
+    /// Records a refused connection, or a real one on which the server takes no more calls.
     fn refused(&self, index: usize) {
         let peer = &self.endpoints[index];
         peer.session.set(None);
-        peer.refused(self.system, connection_error(&peer.endpoint.refusal(self.system)));
+        if self.system.dialer().is_none() {
+            peer.refused(self.system, connection_error(&peer.endpoint.refusal(self.system)));
+        } else if peer.connection().is_some() {
+            peer.state.take();
+            peer.refused(self.system, "the connection is draining".to_string());
+        }
     }
 
     /// Handles a connection closed before the call was read: the listener requires TLS, or the
@@ -518,51 +531,6 @@ impl<'a> Client<'a> {
         };
         Status::new(Code::DeadlineExceeded, text)
     }
-
-    fn warn(&self, text: &str, failed: Option<Failed>, status: &Status) {
-        // The client of 3.3 has no such interceptor.
-        if self.profile == Profile::V3_3 {
-            return;
-        }
-        let (logger, package) = match self.profile {
-            Profile::V3_3 | Profile::V3_4 => ("", "clientv3"),
-            _ if self.config.has_logger => ("client", "v3"),
-            _ => ("etcd-client", "v3"),
-        };
-        let wall_us = self.system.wall_us();
-        let time = match self.profile {
-            Profile::V3_5 if self.config.has_logger => seconds(wall_us),
-            profile if profile >= Profile::V3_6 => string(&iso8601_us(wall_us)),
-            _ => string(&iso8601_ms(wall_us)),
-        };
-        let is_new = self.profile >= Profile::V3_6;
-        let line = match (failed.is_some(), is_new) {
-            (true, false) => 62,
-            (true, true) => 68,
-            (false, false) => 75,
-            (false, true) => 87,
-        };
-        let caller = format!("{package}/retry_interceptor.go:{line}");
-        let mut fields = vec![("target", log_string(&self.target))];
-        if let Some(Failed { method, reached, attempt }) = failed {
-            if is_new {
-                fields.push(("peer", log_string(&self.peer_text(reached))));
-                fields.push(("method", log_string(method)));
-            }
-            fields.push(("attempt", attempt.to_string()));
-        }
-        fields.push(("error", log_string(&status.to_string())));
-        let line = json_line("warn", &time, (logger, &caller), text, &fields);
-        self.system.print(true, line.as_bytes());
-    }
-}
-
-/// A failed attempt.
-struct Failed {
-    method: &'static str,
-    /// The endpoint that had a connection for it.
-    reached: Option<usize>,
-    attempt: usize,
 }
 
 fn check_size(what: &str, bytes: usize, max_bytes: usize) -> Result<(), Status> {
@@ -603,7 +571,12 @@ pub(crate) fn decode<R: Message + Default>(reply: &Bytes) -> Result<R, ClientErr
 
 impl Peer {
     fn new(endpoint: Endpoint) -> Self {
-        Peer { endpoint, refusal: RefCell::new(None), session: Cell::new(None) }
+        Peer {
+            endpoint,
+            refusal: RefCell::new(None),
+            session: Cell::new(None),
+            state: RefCell::default(),
+        }
     }
 
     /// When it may be tried again: at once unless it refused.
@@ -629,19 +602,6 @@ impl Peer {
 fn jitter(system: &dyn System, us: u64, percent: u64) -> u64 {
     let spread = us * percent / 100;
     us - spread + system.random_u64() % (2 * spread + 1)
-}
-
-impl Client<'_> {
-    /// gRPC's `peer.Peer` as it prints.
-    fn peer_text(&self, reached: Option<usize>) -> String {
-        let peer = reached.map(|index| &self.endpoints[index].endpoint);
-        let Some((endpoint, Ok(address))) = peer.map(|peer| (peer, &peer.address)) else {
-            return "Peer{Addr: <nil>, LocalAddr: <nil>, AuthInfo: <nil>}".to_string();
-        };
-        let auth = if endpoint.secure { "tls" } else { "insecure" };
-        let port = self.local_port;
-        format!("Peer{{Addr: '{address}', LocalAddr: '127.0.0.1:{port}', AuthInfo: '{auth}'}}")
-    }
 }
 
 /// A random (version 4) UUID.

@@ -2,7 +2,8 @@
 //! [`Tls`] and runs the [`handshake`] that opens a session for later calls.
 //!
 //! The server's certificate is verified here. The server verifies the client's and attaches its
-//! common name to calls. Left out: system CAs, which the simulated host does not have.
+//! common name to calls. The simulated host has no system CAs. A host with a
+//! [`Dialer`](crate::dial::Dialer) gets only the files' contents and runs real TLS.
 
 use std::rc::Rc;
 
@@ -11,11 +12,25 @@ use pki::{KeyPair, pool};
 use proto::tls::{FINISHED, HELLO, closed};
 use proto::{Metadata, Status};
 
-use crate::files::Files;
+use crate::dial::TlsSettings;
 use crate::system::{CallError, LocalFuture, System};
 
 /// The client's certificate and trusted CAs. The default has neither.
-pub(crate) type Tls = Rc<ClientConfig>;
+pub(crate) type Tls = Rc<TlsConfig>;
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct TlsConfig {
+    pub(crate) settings: TlsSettings,
+    /// The same, parsed for the simulated handshake.
+    pub(crate) simulated: ClientConfig,
+}
+
+impl TlsConfig {
+    pub(crate) fn skip_verify(&mut self, skips: bool) {
+        self.settings.insecure_skip_verify = skips;
+        self.simulated.insecure_skip_verify = skips;
+    }
+}
 
 /// Paths of PEM files; empty ones were not given.
 #[derive(Clone, Copy, Debug, Default)]
@@ -32,20 +47,29 @@ impl TlsFiles<'_> {
     }
 
     /// Loads the files and checks that they match. The error is the line that the tools print.
-    pub(crate) fn load(&self, files: &dyn Files) -> Result<ClientConfig, String> {
+    pub(crate) fn load(&self, system: &dyn System) -> Result<TlsConfig, String> {
         let TlsFiles { cert, key, ca } = *self;
         if cert.is_empty() != key.is_empty() {
             return Err(format!(
                 "KeyFile and CertFile must both be present[key: {key}, cert: {cert}]"
             ));
         }
-        let mut config = ClientConfig::default();
+        let (files, mut config) = (system.files(), TlsConfig::default());
         if !cert.is_empty() {
             let (cert, key) = (files.read_file(cert)?, files.read_file(key)?);
-            config.key_pair = Some(KeyPair::parse(&cert, &key).map_err(|error| error.to_string())?);
+            match system.dialer() {
+                Some(dialer) => dialer.check_key_pair(&cert, &key)?,
+                None => {
+                    let pair = KeyPair::parse(&cert, &key).map_err(|error| error.to_string())?;
+                    config.simulated.key_pair = Some(pair);
+                }
+            }
+            config.settings.key_pair = Some((cert, key));
         }
         if !ca.is_empty() {
-            config.roots = pool(&files.read_file(ca)?).map_err(|error| error.to_string())?;
+            let roots = files.read_file(ca)?;
+            config.simulated.roots = pool(&roots).map_err(|error| error.to_string())?;
+            config.settings.roots = Some(roots);
         }
         Ok(config)
     }

@@ -109,11 +109,11 @@ impl<'a> Client<'a> {
     ) -> Result<Wire<'_, 'a>, ClientError> {
         self.log_in(deadline).await?;
         let ready = self.ready(deadline).await;
-        let (index, address) = ready.map_err(|status| {
+        let (index, channel) = ready.map_err(|status| {
             let expired = deadline.left_us(self.system) == 0;
             if expired { ClientError::Deadline } else { ClientError::Status(status) }
         })?;
-        let stream = self.system.open(address, method, self.metadata(index, require_leader));
+        let stream = channel.open(self.system, method, self.metadata(index, require_leader));
         Ok(Wire { client: self, index, stream })
     }
 }

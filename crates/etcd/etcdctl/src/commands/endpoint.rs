@@ -120,13 +120,14 @@ pub(super) async fn hash_kv(mut invocation: Invocation<'_>) -> Result<(), Exit> 
 }
 
 /// The endpoints to ask: those of the flags, or with `--cluster` those of the member list, which
-/// needs no login.
+/// needs a login only in 3.7.
 pub(super) async fn chosen(invocation: &Invocation<'_>) -> Result<Vec<String>, Exit> {
     let config = invocation.plain_config()?;
     if !invocation.flags.bool("cluster") {
         return Ok(config.endpoints);
     }
-    let config = invocation.with_tls(config)?;
+    let logs_in = invocation.profile() >= Profile::V3_7;
+    let config = invocation.with_tls(if logs_in { invocation.config().await? } else { config })?;
     // The tool turns any failure here into exit 1.
     let client = Client::new(invocation.system, config).await;
     let client = client.map_err(|exit| Exit { code: 1, ..exit })?;

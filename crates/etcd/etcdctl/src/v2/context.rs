@@ -191,7 +191,7 @@ impl<'a> Context<'a> {
         ]
         .map(|(flag, variable)| self.setting(flag, variable));
         let files = TlsFiles { cert: &cert, key: &key, ca: &ca };
-        files.load(self.system.files()).map(Tls::new)
+        files.load(self.system).map(Tls::new)
     }
 
     /// Asks for a line at the terminal; the end of input is an empty one.

@@ -13,11 +13,10 @@ use prost::Message;
 use proto::Metadata;
 use proto::http::{Header, METHOD, Request, Response};
 
-use pki::handshake::ClientConfig;
-
 use super::path;
 use crate::client::Tls;
-use crate::client::tls::{HandshakeError, handshake};
+use crate::client::tls::{HandshakeError, TlsConfig, handshake};
+use crate::dial::{Address, DialError, Dialer, Target};
 use crate::endpoint;
 use crate::system::{CallError, LocalFuture, System};
 use crate::task;
@@ -30,7 +29,7 @@ const EOF: &str = "EOF";
 
 /// Why a request failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Failure {
+pub(crate) enum Failure {
     /// The limit of the whole command has passed.
     Deadline,
     /// A connection failure, with the dialler's message.
@@ -240,17 +239,22 @@ impl<'a> Client<'a> {
 }
 
 /// One request to one endpoint, without a time limit.
-pub(super) fn exchange<'c>(
+pub(crate) fn exchange<'c>(
     system: &'c dyn System,
     endpoint: &'c Url,
     request: &'c Request,
-    tls: &'c ClientConfig,
+    tls: &'c TlsConfig,
 ) -> LocalFuture<'c, Result<Response, Failure>> {
     Box::pin(async move {
         let host = &endpoint.host;
+        let is_secure = matches!(endpoint.scheme.as_str(), "https" | "unixs");
+        let target = |address| Target { address, tls: is_secure.then(|| tls.settings.clone()) };
         match endpoint.scheme.as_str() {
             "http" | "https" => {}
             "unix" | "unixs" => {
+                if let Some(dialer) = system.dialer() {
+                    return dial(dialer, target(Address::Unix(host.clone())), request).await;
+                }
                 let why = format!("dial unix {host}: connect: no such file or directory");
                 return Err(Failure::Dial(why));
             }
@@ -263,17 +267,21 @@ pub(super) fn exchange<'c>(
             return Err(Failure::Other("http: no Host in request URL".to_string()));
         }
         let has_port = host.rsplit_once(':').is_some_and(|(_, port)| !port.contains(']'));
-        let is_secure = endpoint.scheme == "https";
         let port = if is_secure { 443 } else { 80 };
         let host = if has_port { host.clone() } else { format!("{host}:{port}") };
         let address = endpoint::tcp_address(&host).map_err(Failure::Dial)?;
+        if let Some(dialer) = system.dialer() {
+            return dial(dialer, target(Address::Tcp(host)), request).await;
+        }
         let message = Bytes::from(request.encode_to_vec());
         let mut metadata = Metadata::default();
         if is_secure {
             let session =
-                handshake(system, &address, &host, tls).await.map_err(|error| match error {
-                    HandshakeError::Refused => Failure::Dial(endpoint::refusal(system, &host)),
-                    HandshakeError::Failed(why) => Failure::Other(why),
+                handshake(system, &address, &host, &tls.simulated).await.map_err(|error| {
+                    match error {
+                        HandshakeError::Refused => Failure::Dial(endpoint::refusal(system, &host)),
+                        HandshakeError::Failed(why) => Failure::Other(why),
+                    }
                 })?;
             metadata.tls_session = Some(session);
         }
@@ -285,6 +293,14 @@ pub(super) fn exchange<'c>(
             // The peer does not speak HTTP.
             Ok(Err(_)) | Err(CallError::Status(_)) => Err(Failure::Other(EOF.to_string())),
         }
+    })
+}
+
+/// The same on a real connection.
+async fn dial(dialer: &dyn Dialer, target: Target, request: &Request) -> Result<Response, Failure> {
+    dialer.exchange(target, request).await.map_err(|error| match error {
+        DialError::Connect(why) => Failure::Dial(why),
+        DialError::Handshake(why) | DialError::Read(why) => Failure::Other(why),
     })
 }
 

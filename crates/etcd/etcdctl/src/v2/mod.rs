@@ -11,7 +11,7 @@ mod cli;
 mod context;
 mod health;
 mod help;
-mod http;
+pub(crate) mod http;
 mod keys;
 mod member;
 pub(crate) mod outline;

@@ -6,21 +6,20 @@ mod load;
 mod report;
 
 use bytes::Bytes;
-use prost::Message as _;
 use proto::etcdserverpb::{
     CompactionRequest, CompactionResponse, DeleteRangeRequest, DeleteRangeResponse, RangeRequest,
     RangeResponse,
 };
-use proto::http::{METHOD, Request, Response};
-use proto::{Metadata, method};
+use proto::http::Request;
+use proto::method;
 
-use crate::client::{Client, Config, Deadline, Retry, with_prefix};
-use crate::endpoint::{refusal, tcp_address};
+use crate::client::{Client, Config, Deadline, Retry, TlsFiles, with_prefix};
 use crate::exit::Exit;
 use crate::process::Invocation;
-use crate::system::CallError;
+use crate::v2::http::exchange;
 use bar::Bar;
 use golang::quote::quote;
+use golang::url::Url;
 use load::{Load, Pace};
 use report::Report;
 
@@ -227,22 +226,27 @@ impl<'i, 'a> Test<'i, 'a> {
         Err(Exit::silent(1))
     }
 
+    /// Over HTTPS the real tool presents its certificate, but ignores `--cacert`.
     async fn metrics(&self) -> Result<String, String> {
+        let (system, flags) = (self.invocation.system, &self.invocation.flags);
         let endpoint = self.clients[0].endpoint_names().first().cloned().unwrap_or_default();
-        let host = endpoint.strip_prefix("http://").unwrap_or(&endpoint).trim_end_matches('/');
-        let failed = |why: &str| {
-            let url = quote(format!("http://{host}/metrics").as_bytes());
-            format!("Get {url}: {why}")
+        let (scheme, host) = match endpoint.split_once("://") {
+            Some((scheme @ ("http" | "https"), host)) => (scheme, host),
+            _ => ("http", &*endpoint),
         };
-        let address = tcp_address(host).map_err(|why| failed(&why))?;
+        let host = host.trim_end_matches('/');
+        let mut tls =
+            TlsFiles { cert: flags.text("cert"), key: flags.text("key"), ca: "" }.load(system)?;
+        tls.skip_verify(flags.bool("insecure-skip-tls-verify"));
+        let url = Url { scheme: scheme.into(), host: host.into(), path: String::new() };
         let (method, target) = ("GET".to_string(), "/metrics".to_string());
-        let request = Request { method, target, ..Request::default() }.encode_to_vec();
-        let metadata = Metadata::default();
-        let answer = self.invocation.system.call(&address, METHOD, metadata, request.into()).await;
-        match answer.map(Response::decode) {
-            Ok(Ok(page)) => Ok(String::from_utf8_lossy(&page.body).into_owned()),
-            Err(CallError::Refused) => Err(failed(&refusal(self.invocation.system, host))),
-            _ => Err(failed("EOF")),
+        let request = Request { method, target, ..Request::default() };
+        match exchange(system, &url, &request, &tls).await {
+            Ok(page) => Ok(String::from_utf8_lossy(&page.body).into_owned()),
+            Err(why) => {
+                let url = quote(format!("{scheme}://{host}/metrics").as_bytes());
+                Err(format!("Get {url}: {why}"))
+            }
         }
     }
 }

@@ -1,0 +1,73 @@
+//! The warning that clientv3 logs for each failed attempt of a call (`retry_interceptor.go`).
+
+use golang::json::string;
+use golang::quote::log_string;
+use golang::time::{iso8601_ms, iso8601_us, seconds};
+use golang::zap::json_line;
+use proto::{Profile, Status};
+
+use super::{Client, Peer};
+
+impl Client<'_> {
+    pub(super) fn warn(&self, text: &str, failed: Option<Failed>, status: &Status) {
+        // The client of 3.3 has no such interceptor.
+        if self.profile == Profile::V3_3 {
+            return;
+        }
+        let (logger, package) = match self.profile {
+            Profile::V3_3 | Profile::V3_4 => ("", "clientv3"),
+            _ if self.config.has_logger => ("client", "v3"),
+            _ => ("etcd-client", "v3"),
+        };
+        let wall_us = self.system.wall_us();
+        let time = match self.profile {
+            Profile::V3_5 if self.config.has_logger => seconds(wall_us),
+            profile if profile >= Profile::V3_6 => string(&iso8601_us(wall_us)),
+            _ => string(&iso8601_ms(wall_us)),
+        };
+        let is_new = self.profile >= Profile::V3_6;
+        let line = match (failed.is_some(), is_new) {
+            (true, false) => 62,
+            (true, true) => 68,
+            (false, false) => 75,
+            (false, true) => 87,
+        };
+        let caller = format!("{package}/retry_interceptor.go:{line}");
+        let mut fields = vec![("target", log_string(&self.target))];
+        if let Some(Failed { method, reached, attempt }) = failed {
+            if is_new {
+                fields.push(("peer", log_string(&self.peer_text(reached))));
+                fields.push(("method", log_string(method)));
+            }
+            fields.push(("attempt", attempt.to_string()));
+        }
+        fields.push(("error", log_string(&status.to_string())));
+        let line = json_line("warn", &time, (logger, &caller), text, &fields);
+        self.system.print(true, line.as_bytes());
+    }
+
+    /// gRPC's `peer.Peer` as it prints.
+    fn peer_text(&self, reached: Option<usize>) -> String {
+        let addresses = |peer: &Peer| match peer.connection() {
+            Some(connection) => Some(connection.addresses()),
+            None => {
+                let local = format!("127.0.0.1:{}", self.local_port);
+                Some((peer.endpoint.address.clone().ok()?, local))
+            }
+        };
+        let peer = reached.map(|index| &self.endpoints[index]);
+        let Some((peer, (remote, local))) = peer.zip(peer.and_then(addresses)) else {
+            return "Peer{Addr: <nil>, LocalAddr: <nil>, AuthInfo: <nil>}".to_string();
+        };
+        let auth = if peer.endpoint.secure { "tls" } else { "insecure" };
+        format!("Peer{{Addr: '{remote}', LocalAddr: '{local}', AuthInfo: '{auth}'}}")
+    }
+}
+
+/// A failed attempt.
+pub(super) struct Failed {
+    pub(super) method: &'static str,
+    /// The endpoint that had a connection for it.
+    pub(super) reached: Option<usize>,
+    pub(super) attempt: usize,
+}

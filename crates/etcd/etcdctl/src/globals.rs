@@ -158,8 +158,12 @@ impl<'a> Invocation<'a> {
                 return Err(Exit::bad_args(format!("empty string is passed to --{file} option")));
             }
         }
+        let mut endpoints = self.flags.slice("endpoints");
+        if self.profile() >= Profile::V3_4 {
+            endpoints.iter_mut().for_each(|endpoint| *endpoint = endpoint.trim().to_string());
+        }
         Ok(Config {
-            endpoints: self.flags.slice("endpoints"),
+            endpoints,
             tls: None,
             dial_timeout_ns: self.flags.duration_ns("dial-timeout"),
             keep_alive: self.keep_alive(),

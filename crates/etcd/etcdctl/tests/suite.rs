@@ -4,6 +4,7 @@ mod check;
 mod client;
 mod cluster;
 mod etcdutl;
+mod logins;
 mod mirror;
 mod profiles;
 mod recorded;

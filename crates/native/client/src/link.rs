@@ -26,13 +26,16 @@ pub(crate) struct LinkState {
     /// The remote and the local address of a TCP connection.
     addresses: Option<(SocketAddr, SocketAddr)>,
     pub(crate) last_read: Cell<Option<Instant>>,
+    /// The start of the server's answer, which identifies its protocol.
+    pub(crate) first_bytes: OnceCell<[u8; 8]>,
     /// Go's message for the first failed read.
     read_error: OnceCell<String>,
 }
 
 impl LinkState {
     pub(crate) fn new(address: Address, addresses: Option<(SocketAddr, SocketAddr)>) -> Self {
-        LinkState { address, addresses, last_read: Cell::new(None), read_error: OnceCell::new() }
+        let (last_read, first_bytes, read_error) = Default::default();
+        LinkState { address, addresses, last_read, first_bytes, read_error }
     }
 
     /// The remote and the local address.
@@ -72,11 +75,15 @@ impl AsyncRead for Link {
         context: &mut Context<'_>,
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
-        let room = buffer.remaining();
+        let (room, start) = (buffer.remaining(), buffer.filled().len());
         let result = ready!(Pin::new(&mut self.socket).poll_read(context, buffer));
         let state = &self.state;
         match &result {
-            Ok(()) if buffer.remaining() < room => state.last_read.set(Some(Instant::now())),
+            Ok(()) if buffer.remaining() < room => {
+                state.last_read.set(Some(Instant::now()));
+                let read = &buffer.filled()[start..];
+                state.first_bytes.get_or_init(|| read.first_chunk().copied().unwrap_or_default());
+            }
             Ok(()) if room == 0 => {}
             Ok(()) => drop(state.read_error.set(EOF.into())),
             Err(error) => drop(state.read_error.set(state.describe(error))),

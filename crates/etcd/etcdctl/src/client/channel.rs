@@ -162,6 +162,11 @@ impl Client<'_> {
 }
 
 impl Peer {
+    /// Whether it is being dialled and has not failed since its last connection.
+    pub(super) fn is_connecting(&self) -> bool {
+        matches!(*self.state.borrow(), State::Connecting(_)) && self.refusal.borrow().is_none()
+    }
+
     /// Its real connection, which may have closed.
     pub(super) fn connection(&self) -> Option<Rc<dyn Connection>> {
         match &*self.state.borrow() {

@@ -1,6 +1,7 @@
 //! Calls to one specific member, regardless of the client's endpoints (`clientv3/maintenance.go`).
 //!
-//! clientv3 authenticates again for each call, which advances the raft index when auth is enabled.
+//! Before 3.7, clientv3 authenticates again for each call, which advances the raft index when auth
+//! is enabled.
 
 use proto::etcdserverpb::{
     DefragmentRequest, DefragmentResponse, HashKvRequest, HashKvResponse, StatusRequest,
@@ -45,12 +46,14 @@ impl<'a> Client<'a> {
         client.call(deadline, method, &request, Retry::Never).await
     }
 
-    /// A connection to `endpoint` alone, with a fresh token.
+    /// A connection to `endpoint` alone.
     async fn dial(&self, endpoint: &str) -> Result<Client<'a>, ClientError> {
-        self.log_in(Deadline::of_dial(self.system, &self.config)).await.map_err(|why| {
-            let what = "failed to getToken from endpoint";
-            ClientError::Text(format!("{what} {endpoint} with maintenance client: {why}"))
-        })?;
+        if self.profile < Profile::V3_7 {
+            self.log_in(Deadline::of_dial(self.system, &self.config)).await.map_err(|why| {
+                let what = "failed to getToken from endpoint";
+                ClientError::Text(format!("{what} {endpoint} with maintenance client: {why}"))
+            })?;
+        }
         let target = match self.profile {
             Profile::V3_3 | Profile::V3_4 => format!("passthrough:///{endpoint}"),
             _ => self.target.clone(),

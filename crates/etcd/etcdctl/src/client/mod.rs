@@ -248,10 +248,14 @@ impl<'a> Client<'a> {
         // Any ephemeral port will do; the target is random enough to derive one from.
         let mix = |port: u64, byte: u8| port.wrapping_mul(31).wrapping_add(byte.into());
         let local_port = 32_768 + target.bytes().fold(0, mix) % 28_232;
-        let peers = config
-            .endpoints
-            .iter()
-            .map(|endpoint| Peer::new(Endpoint::parse(endpoint, tls, system.release())));
+        let parse = |endpoint: &String| Endpoint::parse(endpoint, tls, system.release());
+        // The client has one set of credentials, so the first scheme decides for all endpoints.
+        let secure = config.endpoints.first().is_some_and(|first| parse(first).secure);
+        let peers = config.endpoints.iter().map(|endpoint| {
+            let mut endpoint = parse(endpoint);
+            endpoint.secure = secure;
+            Peer::new(endpoint)
+        });
         Client {
             system,
             profile: system.profile(),
@@ -356,12 +360,17 @@ impl<'a> Client<'a> {
     }
 
     /// Whether logging in again may help: the token is invalid or, from 3.5 on, its auth revision
-    /// is old.
+    /// is old. From 3.6 on, a user with only a certificate tries again too, and so does a client
+    /// that started before auth was enabled.
     fn is_stale_login(&self, status: &Status) -> bool {
-        self.config.login.is_some()
-            && (status.message == error::invalid_auth_token().message
-                || (self.profile > Profile::V3_4
-                    && status.message == error::auth_old_revision().message))
+        let is = |known: Status| status.message == known.message;
+        let (has_login, is_new) = (self.config.login.is_some(), self.profile >= Profile::V3_6);
+        let is_stale = is(error::invalid_auth_token())
+            || (self.profile > Profile::V3_4 && is(error::auth_old_revision()));
+        match has_login {
+            true => is_stale || (is_new && is(error::user_empty())),
+            false => is_stale && is_new && self.config.token.is_none(),
+        }
     }
 
     /// Waits before attempt number `attempt` once a quorum of endpoints has had its turn.
@@ -513,6 +522,11 @@ impl<'a> Client<'a> {
             .iter()
             .find_map(|peer| peer.refusal.borrow().as_ref().map(|refusal| refusal.why.clone()));
         let text = match refusal {
+            _ if self.profile >= Profile::V3_6
+                && self.endpoints.iter().any(Peer::is_connecting) =>
+            {
+                "context deadline exceeded while waiting for connections to become ready".into()
+            }
             None => "context deadline exceeded".to_string(),
             Some(why) if self.profile >= Profile::V3_6 => {
                 // The wording of newer gRPC and Go versions.

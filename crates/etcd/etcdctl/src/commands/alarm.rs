@@ -2,7 +2,7 @@
 
 use proto::etcdserverpb::alarm_request::AlarmAction;
 use proto::etcdserverpb::{AlarmMember, AlarmRequest, AlarmResponse};
-use proto::method;
+use proto::{Profile, method};
 
 use super::plan::{Answer, Plan};
 use crate::client::{Client, ClientError, Deadline, Retry};
@@ -16,7 +16,7 @@ pub(super) fn list(invocation: &Invocation<'_>) -> Result<Plan, Exit> {
     Ok(Plan::read(method::maintenance::ALARM, &AlarmRequest::default(), show))
 }
 
-/// Disarms every active alarm with one call each, ignoring failures.
+/// Disarms every active alarm with one call each. Only 3.7 reports a failure.
 pub(super) async fn disarm(mut invocation: Invocation<'_>) -> Result<(), Exit> {
     invocation.no_args("alarm disarm command accepts no arguments")?;
     let deadline = invocation.deadline();
@@ -26,8 +26,10 @@ pub(super) async fn disarm(mut invocation: Invocation<'_>) -> Result<(), Exit> {
     // The answer is put together here, hence without a header.
     let mut disarmed = AlarmResponse::default();
     for alarm in raised.alarms {
-        if let Ok(reply) = call(&client, deadline, AlarmAction::Deactivate, alarm).await {
-            disarmed.alarms.extend(reply.alarms);
+        match call(&client, deadline, AlarmAction::Deactivate, alarm).await {
+            Ok(reply) => disarmed.alarms.extend(reply.alarms),
+            Err(why) if invocation.profile() >= Profile::V3_7 => return Err(Exit::error(why)),
+            Err(_) => {}
         }
     }
     display.show(&invocation, &Reply::Alarms(&disarmed))

@@ -124,7 +124,8 @@ pub(super) async fn hash_kv(mut invocation: Invocation<'_>) -> Result<(), Exit> 
 pub(super) async fn chosen(invocation: &Invocation<'_>) -> Result<Vec<String>, Exit> {
     let config = invocation.plain_config()?;
     if !invocation.flags.bool("cluster") {
-        return Ok(config.endpoints);
+        // Unlike the client, the real tool does not trim these.
+        return Ok(invocation.flags.slice("endpoints"));
     }
     let logs_in = invocation.profile() >= Profile::V3_7;
     let config = invocation.with_tls(if logs_in { invocation.config().await? } else { config })?;

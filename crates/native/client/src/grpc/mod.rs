@@ -56,7 +56,15 @@ pub(crate) async fn handshake(link: Link, settings: Settings) -> Result<Connecti
     let state = link.state.clone();
     let failed = |error: Option<h2::Error>| match (state.read_error(), error) {
         (_, Some(error)) if error.reason() == Some(h2::Reason::FRAME_SIZE_ERROR) => {
-            "http2: frame too large".to_string()
+            let why = "http2: frame too large";
+            match state.first_bytes.get() == Some(b"HTTP/1.1") && settings.profile >= Profile::V3_7
+            {
+                true => format!(
+                    "http2: failed reading the frame payload: {why}, note that the frame header \
+                     looked like an HTTP/1.1 header"
+                ),
+                false => why.to_string(),
+            }
         }
         (Some(why), _) => why.to_string(),
         (None, Some(error)) => format!("http2: {error}"),
@@ -132,8 +140,7 @@ impl Connection {
 
     fn start(&self, method: &'static str, metadata: Metadata) -> Result<Call, CallError> {
         let head = self.head(method, metadata).map_err(|_| {
-            let text = "header key \"token\" contains value with non-printable ASCII characters";
-            CallError::Status(Status::new(Code::Internal, text))
+            CallError::Status(Status::new(Code::Internal, "the token contains a control character"))
         })?;
         let started = self.sender.clone().send_request(head, false);
         let (response, requests) = started.map_err(|_| CallError::Refused)?;

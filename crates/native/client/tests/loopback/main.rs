@@ -40,7 +40,8 @@ fn certificates(seed: &str) -> [Vec<u8>; 3] {
         not_after_s: 4_000_000_000,
     };
     let (ca_key, key) = (PrivateKey::from_seed(seed.as_bytes()), PrivateKey::from_seed(b"leaf"));
-    let ca = pki::issue(&subject(seed, Usage::Authority), &ca_key.public_key(), Issuer::Own(&ca_key));
+    let ca =
+        pki::issue(&subject(seed, Usage::Authority), &ca_key.public_key(), Issuer::Own(&ca_key));
     let parsed = Certificate::parse(&ca).expect("a certificate");
     let issuer = Issuer::Authority(&parsed, &ca_key);
     let leaf = pki::issue(&subject("alice", Usage::Both), &key.public_key(), issuer);
@@ -83,7 +84,8 @@ async fn a_response_larger_than_the_flow_control_window_arrives_whole() {
     on_one_thread(async {
         let (listener, address) = listen().await;
         serve(listener, None, |_, _| Ok(vec![7; 5 << 20]));
-        let connection = Network::new(Profile::V3_7).dial(target(&address, None), None).await.unwrap();
+        let connection =
+            Network::new(Profile::V3_7).dial(target(&address, None), None).await.unwrap();
         let response = connection.call(method::kv::RANGE, Metadata::default(), Bytes::new()).await;
         assert_eq!(response.map(|bytes| bytes.len()), Ok(5 << 20));
     })
@@ -173,7 +175,8 @@ async fn the_v2_client_sends_its_request_over_http() {
     on_one_thread(async {
         let (listener, address) = listen().await;
         serve(listener, None, |_, request| {
-            let http::Request { method, target, body, .. } = http::Request::decode(request).unwrap();
+            let http::Request { method, target, body, .. } =
+                http::Request::decode(request).unwrap();
             let seen = format!("{method} {target} {}", String::from_utf8_lossy(&body));
             let body = format!(r#"{{"action":"set","node":{{"key":"/k","value":"{seen}"}}}}"#);
             let response = http::Response { status: 201, headers: Vec::new(), body: body.into() };

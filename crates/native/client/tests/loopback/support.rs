@@ -82,7 +82,13 @@ pub(crate) struct Host {
 impl Host {
     pub(crate) fn new(profile: Profile) -> Host {
         let (network, started) = (Network::new(profile), Instant::now());
-        Host { profile, network, started, output: RefCell::default(), files: MemoryFiles::default() }
+        Host {
+            profile,
+            network,
+            started,
+            output: RefCell::default(),
+            files: MemoryFiles::default(),
+        }
     }
 
     /// etcdctl's exit status, and all its output.

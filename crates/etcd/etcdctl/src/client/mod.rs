@@ -4,10 +4,12 @@
 //! A call waits for a connection until its deadline, as etcd's `WaitForReady` does: endpoints that
 //! refuse are tried again after gRPC's back-off, others in turn. An endpoint that accepts and never
 //! answers holds its call until the deadline. `wire` opens streams; `watcher`, `keep_alive` and
-//! `recipes` are built on them; `tls` makes the connections of endpoints that want it. Left out:
-//! keep-alive pings, and dialling all endpoints at once.
+//! `recipes` are built on them; `tls` makes the connections of endpoints that want it. Keep-alive
+//! pings, and dialling all endpoints at once, exist only with the real connections of `channel`.
 
+mod channel;
 mod keep_alive;
+mod log;
 mod maintenance;
 mod mirror;
 mod range;
@@ -24,15 +26,15 @@ use prost::Message;
 use proto::etcdserverpb::{AuthenticateRequest, AuthenticateResponse};
 use proto::{Code, Metadata, Profile, Status, error, method};
 
+use crate::dial::{DialError, KeepAlive};
 use crate::endpoint::Endpoint;
 use crate::exit::Exit;
 use crate::system::{CallError, LocalFuture, System};
 use crate::task::{self, ChangeCounter};
-use golang::json::string;
-use golang::quote::{log_string, quote};
-use golang::time::{iso8601_ms, iso8601_us, seconds};
-use golang::zap::json_line;
+use golang::quote::quote;
 
+use channel::{Channel, State, dial_failure};
+use log::Failed;
 use tls::{HandshakeError, is_closed};
 
 pub(crate) use keep_alive::{keep_alive, keep_alive_once};
@@ -59,11 +61,14 @@ pub(crate) struct Config {
     /// As given: `host:port`, `http://...`, `https://...`, `unix:...`.
     pub(crate) endpoints: Vec<String>,
     /// TLS settings, which also apply to endpoints without a scheme. Without them an `https`
-    /// endpoint is verified against an empty CA pool.
+    /// endpoint is verified against the system's CAs.
     pub(crate) tls: Option<Tls>,
     /// Time for the login; zero and less is no limit.
     pub(crate) dial_timeout_ns: i64,
+    pub(crate) keep_alive: Option<KeepAlive>,
     pub(crate) login: Option<Login>,
+    /// `--auth-jwt-token`, which replaces the login.
+    pub(crate) token: Option<String>,
     /// Whether the tool passes its logger, which has a different format from the client's. From 3.5
     /// on.
     pub(crate) has_logger: bool,
@@ -180,6 +185,7 @@ struct Peer {
     refusal: RefCell<Option<Refusal>>,
     /// The open TLS session.
     session: Cell<Option<u64>>,
+    state: RefCell<State>,
 }
 
 struct Refusal {
@@ -242,20 +248,24 @@ impl<'a> Client<'a> {
         // Any ephemeral port will do; the target is random enough to derive one from.
         let mix = |port: u64, byte: u8| port.wrapping_mul(31).wrapping_add(byte.into());
         let local_port = 32_768 + target.bytes().fold(0, mix) % 28_232;
-        let peers = config
-            .endpoints
-            .iter()
-            .map(|endpoint| Peer::new(Endpoint::parse(endpoint, tls, system.release())));
+        let parse = |endpoint: &String| Endpoint::parse(endpoint, tls, system.release());
+        // The client has one set of credentials, so the first scheme decides for all endpoints.
+        let secure = config.endpoints.first().is_some_and(|first| parse(first).secure);
+        let peers = config.endpoints.iter().map(|endpoint| {
+            let mut endpoint = parse(endpoint);
+            endpoint.secure = secure;
+            Peer::new(endpoint)
+        });
         Client {
             system,
             profile: system.profile(),
             endpoints: peers.collect(),
+            token: RefCell::new(config.token.clone()),
             config,
             target,
             local_port,
             direct,
             turn: Cell::new(0),
-            token: RefCell::default(),
             changes: ChangeCounter::default(),
         }
     }
@@ -350,12 +360,17 @@ impl<'a> Client<'a> {
     }
 
     /// Whether logging in again may help: the token is invalid or, from 3.5 on, its auth revision
-    /// is old.
+    /// is old. From 3.6 on, a user with only a certificate tries again too, and so does a client
+    /// that started before auth was enabled.
     fn is_stale_login(&self, status: &Status) -> bool {
-        self.config.login.is_some()
-            && (status.message == error::invalid_auth_token().message
-                || (self.profile > Profile::V3_4
-                    && status.message == error::auth_old_revision().message))
+        let is = |known: Status| status.message == known.message;
+        let (has_login, is_new) = (self.config.login.is_some(), self.profile >= Profile::V3_6);
+        let is_stale = is(error::invalid_auth_token())
+            || (self.profile > Profile::V3_4 && is(error::auth_old_revision()));
+        match has_login {
+            true => is_stale || (is_new && is(error::user_empty())),
+            false => is_stale && is_new && self.config.token.is_none(),
+        }
     }
 
     /// Waits before attempt number `attempt` once a quorum of endpoints has had its turn.
@@ -379,11 +394,11 @@ impl<'a> Client<'a> {
         reached: &mut Option<usize>,
     ) -> Result<Bytes, Status> {
         loop {
-            let (index, address) = self.ready(deadline).await?;
+            let (index, channel) = self.ready(deadline).await?;
             *reached = Some(index);
             check_size("trying to send", request.len(), self.config.max_send_bytes)?;
             let work =
-                self.system.call(address, method, self.metadata(index, false), request.clone());
+                channel.call(self.system, method, self.metadata(index, false), request.clone());
             let answer = task::before(work, deadline.expires(self.system)).await;
             match answer {
                 None => {
@@ -408,8 +423,11 @@ impl<'a> Client<'a> {
         }
     }
 
-    /// Waits for an endpoint that may be tried: its index and address.
-    async fn ready(&self, deadline: Deadline) -> Result<(usize, &str), Status> {
+    /// Waits for an endpoint that may be tried: its index and channel.
+    async fn ready(&self, deadline: Deadline) -> Result<(usize, Channel<'_>), Status> {
+        if let Some(dialer) = self.system.dialer() {
+            return Box::pin(self.connected(dialer, deadline)).await;
+        }
         loop {
             let now_us = self.system.now_us();
             let left_us = deadline.left_us(self.system);
@@ -419,7 +437,7 @@ impl<'a> Client<'a> {
             match self.pick(now_us) {
                 Ok((index, address)) => {
                     if self.connect(index, address, deadline).await? {
-                        return Ok((index, address));
+                        return Ok((index, Channel::Simulated(address)));
                     }
                 }
                 Err(retry_at_us) => {
@@ -441,7 +459,7 @@ impl<'a> Client<'a> {
             return Ok(true);
         }
         let tls = self.config.tls.clone().unwrap_or_default();
-        let work = tls::handshake(self.system, address, &peer.endpoint.host, &tls);
+        let work = tls::handshake(self.system, address, &peer.endpoint.host, &tls.simulated);
         match task::before(work, deadline.expires(self.system)).await {
             None => return Err(self.expired()),
             Some(Ok(session)) => {
@@ -450,18 +468,22 @@ impl<'a> Client<'a> {
             }
             Some(Err(HandshakeError::Refused)) => self.refused(index),
             Some(Err(HandshakeError::Failed(why))) => {
-                let why = format!("transport: authentication handshake failed: {why}");
-                peer.refused(self.system, connection_error(&why));
+                peer.refused(self.system, dial_failure(&DialError::Handshake(why), self.profile));
             }
         }
         Ok(false)
     }
 
-    /// Records a refused connection.
+    /// Records a refused connection, or a real one on which the server takes no more calls.
     fn refused(&self, index: usize) {
         let peer = &self.endpoints[index];
         peer.session.set(None);
-        peer.refused(self.system, connection_error(&peer.endpoint.refusal(self.system)));
+        if self.system.dialer().is_none() {
+            peer.refused(self.system, connection_error(&peer.endpoint.refusal(self.system)));
+        } else if peer.connection().is_some() {
+            peer.state.take();
+            peer.refused(self.system, "the connection is draining".to_string());
+        }
     }
 
     /// Handles a connection closed before the call was read: the listener requires TLS, or the
@@ -500,6 +522,11 @@ impl<'a> Client<'a> {
             .iter()
             .find_map(|peer| peer.refusal.borrow().as_ref().map(|refusal| refusal.why.clone()));
         let text = match refusal {
+            _ if self.profile >= Profile::V3_6
+                && self.endpoints.iter().any(Peer::is_connecting) =>
+            {
+                "context deadline exceeded while waiting for connections to become ready".into()
+            }
             None => "context deadline exceeded".to_string(),
             Some(why) if self.profile >= Profile::V3_6 => {
                 // The wording of newer gRPC and Go versions.
@@ -518,51 +545,6 @@ impl<'a> Client<'a> {
         };
         Status::new(Code::DeadlineExceeded, text)
     }
-
-    fn warn(&self, text: &str, failed: Option<Failed>, status: &Status) {
-        // The client of 3.3 has no such interceptor.
-        if self.profile == Profile::V3_3 {
-            return;
-        }
-        let (logger, package) = match self.profile {
-            Profile::V3_3 | Profile::V3_4 => ("", "clientv3"),
-            _ if self.config.has_logger => ("client", "v3"),
-            _ => ("etcd-client", "v3"),
-        };
-        let wall_us = self.system.wall_us();
-        let time = match self.profile {
-            Profile::V3_5 if self.config.has_logger => seconds(wall_us),
-            profile if profile >= Profile::V3_6 => string(&iso8601_us(wall_us)),
-            _ => string(&iso8601_ms(wall_us)),
-        };
-        let is_new = self.profile >= Profile::V3_6;
-        let line = match (failed.is_some(), is_new) {
-            (true, false) => 62,
-            (true, true) => 68,
-            (false, false) => 75,
-            (false, true) => 87,
-        };
-        let caller = format!("{package}/retry_interceptor.go:{line}");
-        let mut fields = vec![("target", log_string(&self.target))];
-        if let Some(Failed { method, reached, attempt }) = failed {
-            if is_new {
-                fields.push(("peer", log_string(&self.peer_text(reached))));
-                fields.push(("method", log_string(method)));
-            }
-            fields.push(("attempt", attempt.to_string()));
-        }
-        fields.push(("error", log_string(&status.to_string())));
-        let line = json_line("warn", &time, (logger, &caller), text, &fields);
-        self.system.print(true, line.as_bytes());
-    }
-}
-
-/// A failed attempt.
-struct Failed {
-    method: &'static str,
-    /// The endpoint that had a connection for it.
-    reached: Option<usize>,
-    attempt: usize,
 }
 
 fn check_size(what: &str, bytes: usize, max_bytes: usize) -> Result<(), Status> {
@@ -603,7 +585,12 @@ pub(crate) fn decode<R: Message + Default>(reply: &Bytes) -> Result<R, ClientErr
 
 impl Peer {
     fn new(endpoint: Endpoint) -> Self {
-        Peer { endpoint, refusal: RefCell::new(None), session: Cell::new(None) }
+        Peer {
+            endpoint,
+            refusal: RefCell::new(None),
+            session: Cell::new(None),
+            state: RefCell::default(),
+        }
     }
 
     /// When it may be tried again: at once unless it refused.
@@ -629,19 +616,6 @@ impl Peer {
 fn jitter(system: &dyn System, us: u64, percent: u64) -> u64 {
     let spread = us * percent / 100;
     us - spread + system.random_u64() % (2 * spread + 1)
-}
-
-impl Client<'_> {
-    /// gRPC's `peer.Peer` as it prints.
-    fn peer_text(&self, reached: Option<usize>) -> String {
-        let peer = reached.map(|index| &self.endpoints[index].endpoint);
-        let Some((endpoint, Ok(address))) = peer.map(|peer| (peer, &peer.address)) else {
-            return "Peer{Addr: <nil>, LocalAddr: <nil>, AuthInfo: <nil>}".to_string();
-        };
-        let auth = if endpoint.secure { "tls" } else { "insecure" };
-        let port = self.local_port;
-        format!("Peer{{Addr: '{address}', LocalAddr: '127.0.0.1:{port}', AuthInfo: '{auth}'}}")
-    }
 }
 
 /// A random (version 4) UUID.

@@ -105,12 +105,13 @@ impl Front {
     }
 
     /// Serves HTTP/1.1, with upgrades, or HTTP/2 on a socket.
-    pub async fn serve_with<F>(
+    pub async fn serve_with<F, B>(
         &self,
         socket: Socket,
         handle: impl Fn(::http::Request<Incoming>) -> F + Send + 'static,
     ) where
-        F: Future<Output = Response<Body>> + Send + 'static,
+        F: Future<Output = Response<B>> + Send + 'static,
+        B: hyper::body::Body<Data = bytes::Bytes, Error = Infallible> + Send + 'static,
     {
         let limits = &self.0.limits;
         let mut builder = auto::Builder::new(TokioExecutor::new());

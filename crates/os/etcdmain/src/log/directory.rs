@@ -36,6 +36,17 @@ impl Log<'_> {
         self.zap(("warn", false), &place, "found invalid file under data directory", &fields).await
     }
 
+    /// Logs that the data directory belongs to both a member and a v2 proxy.
+    pub async fn member_and_proxy(&self) -> Result<(), Exit> {
+        if self.is_old() {
+            let text = "invalid datadir. Both member and proxy directories exist.";
+            return self.old('C', "etcdmain", text).await;
+        }
+        let place = format!("etcdmain/etcd.go:{}", self.line([454, 247, 221]));
+        let text = "invalid datadir; both member and proxy directories exist";
+        self.zap(("fatal", false), &place, text, &[("stacktrace", json_string(TRACE))]).await
+    }
+
     pub async fn purge_failed(&self, failure: &PurgeFailure) -> Result<(), Exit> {
         let text = format!("failed to purge {} file", failure.kind);
         if self.is_old() {

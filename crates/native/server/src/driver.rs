@@ -17,6 +17,7 @@ use tokio::time::{Instant, Interval, MissedTickBehavior};
 use transport::front::{Calls, Front, Limits, Request};
 
 use crate::disk::{Disk, OpenDir};
+use crate::failpoints::Turns;
 use crate::listeners::{Handler, Listeners};
 use crate::peers::{Dialer, PeerEvent, Peers};
 use crate::signals::{Signal, Signals};
@@ -75,6 +76,7 @@ pub(crate) struct Driver<'a> {
     calls: Calls,
     peers: Peers,
     disk: Disk,
+    failpoints: Turns,
     requests: mpsc::UnboundedReceiver<Request>,
     events: mpsc::UnboundedReceiver<Event>,
     /// The inputs of the next turn, and the lines to log after this one.
@@ -121,6 +123,7 @@ impl<'a> Driver<'a> {
             calls: Calls::default(),
             peers,
             disk: Disk::start(dir, sender),
+            failpoints: Turns::default(),
             requests,
             events,
             inputs: Vec::new(),
@@ -209,7 +212,9 @@ impl<'a> Driver<'a> {
         let commits = started >= self.next_commit;
         self.inputs.extend(commits.then_some(Input::Commit));
         let inputs = std::mem::take(&mut self.inputs);
-        for output in self.member.turn(self.clock.now_us(), inputs) {
+        let outputs = self.member.turn(self.clock.now_us(), inputs);
+        self.failpoints.pass(&outputs);
+        for output in outputs {
             self.carry_out(output);
         }
         if commits {

@@ -10,6 +10,7 @@
 
 mod disk;
 mod driver;
+mod failpoints;
 mod listeners;
 mod peers;
 mod program;
@@ -19,6 +20,11 @@ mod system;
 /// Runs `etcd` with the arguments after the program's name, and returns its exit status. After
 /// SIGTERM or SIGINT the process dies of that signal instead, as etcd does.
 pub fn run_etcd(args: &[std::ffi::OsString]) -> u8 {
+    system::raise_descriptor_limit();
+    if let Err(text) = failpoints::start() {
+        let _ = system::Stream::Stdout.write_all(&format!("{text}\n"));
+        return 1;
+    }
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let started = runtime.map_err(|error| error.to_string());
     match started.and_then(|runtime| Ok((runtime, system::Process::new()?))) {

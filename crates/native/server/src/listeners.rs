@@ -150,7 +150,7 @@ impl Handler {
         let client = Client { remote, metadata };
         match role {
             Role::Peers => self.peers.serve(&self.front, socket, client).await,
-            _ => self.front.serve(socket, client).await,
+            _ => crate::failpoints::serve_client(&self.front, socket, client).await,
         }
     }
 

@@ -52,8 +52,11 @@ pub(crate) async fn run(process: &Process, args: &[OsString]) -> Result<i32, Exi
     let (flags, log) = etcdmain::configure(process, &words, &env).await?;
     match OsFiles.list_dir(&flags.data_dir) {
         Ok(names) => {
-            for name in names {
-                log.stray(&flags.data_dir, &name).await?;
+            for name in &names {
+                log.stray(&flags.data_dir, name).await?;
+            }
+            if ["member", "proxy"].iter().all(|name| names.iter().any(|it| it == name)) {
+                return log.member_and_proxy().await.map(|()| 1);
             }
         }
         Err(_) if matches!(os::uncarry(&flags.data_dir).try_exists(), Ok(false)) => {}
@@ -90,7 +93,8 @@ async fn serve(start: MemberStart, flags: &EtcdFlags, log: &Log<'_>) -> Result<E
     let had_log = dir.has_log();
     flaws.initial_cluster.clone().filter(|_| !had_log).map(Failure::Start).map_or(Ok(()), Err)?;
     let is_new = dir.create().map_err(Failure::Directory)?;
-    let locks = lock(&dir, log).await?;
+    let (mut locks, syncs) = (lock(&dir, log).await?, !flags.native.unsafe_no_fsync);
+    dir.lock_log(&mut locks, syncs).map_err(Failure::Start)?;
     let files = dir.read().map_err(Failure::Start)?;
     let dialer = Dialer::new(flags, start.peer_tls.as_deref()).map_err(Failure::Start)?;
     let mut config = native_config(start.config.clone());
@@ -101,7 +105,7 @@ async fn serve(start: MemberStart, flags: &EtcdFlags, log: &Log<'_>) -> Result<E
         never = listeners.refuse_peers() => match never {},
     };
     let signals = Signals::catch().map_err(|error| Failure::Start(error.to_string()))?;
-    let disk = dir.open(locks, !flags.native.unsafe_no_fsync).map_err(Failure::Start)?;
+    let disk = dir.open(locks, syncs).map_err(Failure::Start)?;
     let release = config.release.unwrap_or_else(|| config.profile.release());
     let driver = Driver::new((flags, log), (id, release), (listeners, dialer), disk);
     Ok(driver.run(config, files, signals).await?)

@@ -18,6 +18,7 @@ use transport::os::{path_error, private_file};
 
 use super::directory::try_lock;
 use super::files::{Files, with_suffix};
+use crate::failpoints::Point;
 
 /// Routine updates are collected for this long, like etcd's `--backend-batch-interval`.
 const BATCH_INTERVAL: Duration = Duration::from_millis(100);
@@ -145,7 +146,9 @@ impl Pair {
         // A second link keeps the old file while the new one takes its name.
         let _ = fs::remove_file(&old_path);
         let is_kept = self.db.is_some() && fs::hard_link(&self.path, &old_path).is_ok();
+        Point::BeforeCommit.pass();
         self.files.rename(&spare_path, &self.path)?;
+        Point::AfterCommit.pass();
         let old = self.db.replace(spare);
         self.spare = old.filter(|_| is_kept && fs::rename(&old_path, &spare_path).is_ok());
         self.missed = std::mem::take(&mut self.new);

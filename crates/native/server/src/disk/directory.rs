@@ -14,6 +14,8 @@ use super::files::Files;
 const WAL_DIR: &str = "member/wal/";
 const SNAP_DIR: &str = "member/snap/";
 pub(super) const DB: &str = "member/snap/db";
+/// The ending of the database of a snapshot from the leader, until it becomes the member's own.
+pub(super) const RECEIVED_DB: &str = ".snap.db";
 
 #[derive(Clone)]
 pub(crate) struct DataDir {
@@ -26,6 +28,8 @@ pub(crate) struct DataDir {
 pub(crate) struct Locks {
     pub(super) directory: Option<File>,
     pub(super) db: Option<File>,
+    /// The name of the last WAL file, and that file open for appending.
+    pub(super) log: Option<(String, File)>,
 }
 
 /// A directory that this process may write to.
@@ -95,7 +99,32 @@ impl DataDir {
             }
             Err(_) => None,
         };
-        Ok(db.as_ref().is_none_or(try_lock).then_some(Locks { directory, db }))
+        Ok(db.as_ref().is_none_or(try_lock).then_some(Locks { directory, db, log: None }))
+    }
+
+    /// Locks the last WAL file before it is read: with `--wal-dir`, a process with another data
+    /// directory may be appending to it. Also syncs it, because the member takes every entry that it
+    /// reads as durable, and a killed process may have left some only in the page cache.
+    pub(crate) fn lock_log(&self, locks: &mut Locks, syncs: bool) -> Result<(), String> {
+        let names = list(&self.wal, WAL_DIR).unwrap_or_default();
+        let Some(name) = names.into_iter().filter(|name| member::is_log_file(name)).max() else {
+            return Ok(());
+        };
+        let (files, path) = (Files { syncs }, self.path(&name));
+        let file = files.open_for_append(&path)?;
+        files.sync(&file).map_err(|error| path_error("sync", &path, &error))?;
+        locks.log = Some((name, file));
+        Ok(())
+    }
+
+    /// Removes the databases of earlier snapshots that a crash has left (`ReleaseSnapDBs`). Their
+    /// names sort by index.
+    pub(super) fn remove_received_before(&self, name: &str) {
+        for other in list(&self.snap(), SNAP_DIR).unwrap_or_default() {
+            if other.trim_end_matches(".tmp").ends_with(RECEIVED_DB) && other.as_str() < name {
+                let _ = fs::remove_file(self.path(&other));
+            }
+        }
     }
 
     /// The WAL, the snapshots and the databases.
@@ -109,7 +138,7 @@ impl DataDir {
             }
         }
         names.retain(|name| {
-            name == DB || [".wal", ".snap", ".snap.db"].iter().any(|it| name.ends_with(it))
+            name == DB || [".wal", ".snap", RECEIVED_DB].iter().any(|it| name.ends_with(it))
         });
         names.sort();
         let read = |name: String| {

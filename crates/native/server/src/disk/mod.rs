@@ -20,8 +20,9 @@ use member::{DiskOp, Input};
 use transport::os::path_error;
 
 use crate::driver::{Event, Events};
+use crate::failpoints::Point;
 use backend::{Backend, Update};
-use directory::DB;
+use directory::{DB, RECEIVED_DB};
 use files::Files;
 
 /// The member's handle on the disk thread.
@@ -69,18 +70,27 @@ struct Segment {
     must_sync: bool,
 }
 
+impl Segment {
+    fn new(path: String, file: File) -> Segment {
+        Segment { path, file, buffer: Vec::new(), must_sync: false }
+    }
+}
+
 struct Writer {
     dir: DataDir,
     files: Files,
     segment: Option<Segment>,
     backend: Backend,
+    /// The files of a snapshot from the leader are being saved, and its WAL record is not yet.
+    is_receiving: bool,
     _lock: Option<File>,
 }
 
 impl Writer {
     fn new(OpenDir { dir, locks, files }: OpenDir) -> Writer {
         let backend = Backend::start(dir.db_path(), locks.db, files);
-        Writer { dir, files, segment: None, backend, _lock: locks.directory }
+        let segment = locks.log.map(|(path, file)| Segment::new(path, file));
+        Writer { dir, files, segment, backend, is_receiving: false, _lock: locks.directory }
     }
 
     fn run(
@@ -119,6 +129,12 @@ impl Writer {
             DiskOp::Replace { path, bytes } => {
                 self.settle()?;
                 self.files.replace(&self.dir.path(&path), &bytes)?;
+                if path.ends_with(RECEIVED_DB) {
+                    self.is_receiving = true;
+                    Point::BeforeSaveSnap.pass();
+                } else if path.ends_with(".snap") {
+                    Point::BeforeWalSaveSnapshot.pass();
+                }
             }
             DiskOp::Truncate { path, len } => {
                 self.settle()?;
@@ -126,7 +142,10 @@ impl Writer {
             }
             DiskOp::Rename { from, to } if to == DB => {
                 self.settle()?;
+                Point::BeforeOpenSnapshot.pass();
                 self.backend.adopt(self.dir.path(&from))?;
+                Point::AfterOpenSnapshot.pass();
+                self.dir.remove_received_before(&from);
             }
             DiskOp::Rename { from, to } => {
                 self.settle()?;
@@ -160,7 +179,7 @@ impl Writer {
             Some(segment) => segment,
             slot @ None => {
                 let file = self.files.open_for_append(&self.dir.path(&path))?;
-                slot.insert(Segment { path, file, buffer: Vec::new(), must_sync: false })
+                slot.insert(Segment::new(path, file))
             }
         })
     }
@@ -179,10 +198,21 @@ impl Writer {
         let Some(Segment { path, file, buffer, must_sync }) = &mut self.segment else {
             return Ok(());
         };
+        if buffer.is_empty() && !*must_sync {
+            return Ok(());
+        }
+        Point::BeforeSave.pass();
         file.write_all(buffer).map_err(|it| path_error("write", self.dir.path(path), &it))?;
         buffer.clear();
         if std::mem::take(must_sync) {
+            Point::WalBeforeSync.pass();
             self.files.sync(file).map_err(|it| path_error("sync", self.dir.path(path), &it))?;
+            Point::WalAfterSync.pass();
+        }
+        Point::AfterSave.pass();
+        if std::mem::take(&mut self.is_receiving) {
+            Point::AfterSaveSnap.pass();
+            Point::BeforeApplySnap.pass();
         }
         Ok(())
     }

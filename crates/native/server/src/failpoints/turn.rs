@@ -1,0 +1,48 @@
+//! The failpoints between a member's turn and its effects. The member is pure, so a crash anywhere
+//! in a turn is the same as a crash before the turn's first output is carried out.
+
+use frame::{MessageKind, Role};
+use member::{DiskOp, LOG_STREAM, LogEvent, LogMessage, Output, Trace};
+
+use super::{Point, is_enabled};
+
+/// Follows the member's role through its outputs.
+#[derive(Default)]
+pub(crate) struct Turns {
+    is_leader: bool,
+}
+
+impl Turns {
+    /// Passes the points that a turn with these outputs has reached.
+    pub(crate) fn pass(&mut self, outputs: &[Output]) {
+        if !is_enabled() {
+            return;
+        }
+        // etcd passes its points for sending with every Ready, even with one that has no messages.
+        let mut had_ready = false;
+        for output in outputs {
+            match output {
+                Output::Trace(Trace::Role { role, .. }) => self.is_leader = *role == Role::Leader,
+                Output::Trace(Trace::Installed { .. }) => Point::AfterApplySnap.pass(),
+                Output::Peer { label, .. } => {
+                    had_ready |=
+                        !matches!(label.kind, MessageKind::LinkHeartbeat | MessageKind::Other);
+                }
+                Output::Disk { ops, .. } => {
+                    had_ready |= ops.iter().any(|op| matches!(op, DiskOp::Append { .. }));
+                }
+                Output::Message { call: LOG_STREAM, message } => {
+                    match frame::decode::<LogEvent>(message).map(|event| event.message) {
+                        Ok(LogMessage::Compacted) => Point::BeforeSetFinishedCompact.pass(),
+                        Ok(LogMessage::Defragmented) => Point::DefragBeforeCopy.pass(),
+                        _ => {}
+                    }
+                }
+                _ => {}
+            }
+        }
+        if had_ready {
+            if self.is_leader { Point::BeforeLeaderSend } else { Point::BeforeFollowerSend }.pass();
+        }
+    }
+}

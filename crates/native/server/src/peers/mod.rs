@@ -3,7 +3,8 @@
 //! A member dials each peer and sends on that connection. If that is down, or the peer is not in the
 //! member list, it sends on the connection that the peer has dialled: that is how a removed member
 //! learns of its removal, and how a lagging one answers a leader that it does not know yet. Messages
-//! are dropped while there is no connection, and raft sends them again.
+//! are dropped while there is no connection, and raft sends them again. As in rafthttp, a snapshot
+//! goes only to the peer's own URL, so it waits until that can be dialled.
 
 mod dial;
 mod handshake;
@@ -69,6 +70,8 @@ struct Peer {
     dialled: Option<Arc<Queue>>,
     accepted: Option<Arc<Queue>>,
     failure: Option<Box<MemberNews>>,
+    /// The latest snapshot message, while there is no dialled connection for it.
+    snapshot: Option<Bytes>,
 }
 
 /// The task that keeps a connection to a peer open. Dropping it closes that connection.
@@ -139,10 +142,13 @@ impl Peers {
     }
 
     pub(crate) fn send(&mut self, to: u64, bytes: Bytes, label: &PeerLabel) {
-        let peer = self.peers.get(&to);
-        if let Some(queue) = peer.and_then(|peer| peer.dialled.as_ref().or(peer.accepted.as_ref()))
-        {
-            queue.push(&bytes);
+        match self.peers.get_mut(&to) {
+            Some(Peer { dialled: Some(queue), .. }) => queue.push(&bytes),
+            Some(peer) if label.kind == MessageKind::Snapshot => {
+                peer.snapshot = peer.accepted.is_some().then(|| bytes.clone());
+            }
+            Some(Peer { accepted: Some(queue), .. }) => queue.push(&bytes),
+            _ => {}
         }
         if label.kind == MessageKind::LinkHeartbeat && !bytes.is_empty() {
             self.greeting = bytes;
@@ -155,6 +161,9 @@ impl Peers {
         match change {
             Change::Dialled(queue) if !queue.is_closed() => {
                 queue.push(&self.greeting);
+                if let Some(snapshot) = peer.snapshot.take() {
+                    queue.push(&snapshot);
+                }
                 (peer.dialled, peer.failure) = (Some(queue), None);
             }
             Change::Dialled(_) => {}
@@ -167,6 +176,7 @@ impl Peers {
                 let is_it = |open: &mut Arc<Queue>| Arc::ptr_eq(open, &queue);
                 let was_used =
                     peer.dialled.take_if(is_it).or(peer.accepted.take_if(is_it)).is_some();
+                peer.snapshot.take_if(|_| peer.accepted.is_none());
                 if peer.dialling.is_none() && peer.accepted.is_none() {
                     self.peers.remove(&id);
                 }

@@ -524,3 +524,62 @@ fn many_watchers_get_no_events_for_many_unrelated_writes() {
     lab.put("watched", "1");
     assert_eq!(lab.take().len(), 1000);
 }
+
+#[test]
+fn a_blocked_stream_gets_no_events_and_later_gets_each_once_in_order() {
+    let mut lab = lab();
+    lab.create(on("a", "", 0));
+    lab.hub.open(2, 0, 0);
+    lab.hub.create(&lab.store, 2, &on("a", "", 0), None);
+    lab.put("a", "1");
+    assert_eq!(lab.events(), ["PUT a=1@2", "PUT a=1@2"]);
+
+    lab.hub.block(1);
+    assert!(lab.create(on("b", "", 0))[0].created);
+    lab.put("a", "2");
+    lab.put("b", "3");
+    lab.del("a");
+    lab.hub.sync(&lab.store, SECOND);
+    let streams: Vec<_> = lab.hub.take().into_iter().map(|(stream, _)| stream).collect();
+    assert_eq!(streams, [2, 2]);
+    assert_eq!(lab.hub.unsynced_count(), 2);
+    assert_eq!(lab.progress(), [], "progress would skip the missed events");
+
+    lab.hub.close(2);
+    lab.hub.unblock(&lab.store, 1);
+    assert_eq!(lab.events(), ["PUT a=2@3", "DELETE a=@5", "PUT b=3@4"]);
+    lab.put("a", "4");
+    assert_eq!(lab.events(), ["PUT a=4@6"]);
+    assert_eq!(lab.tick(2 * SECOND), []);
+}
+
+#[test]
+fn a_blocked_watcher_is_cancelled_if_its_events_are_compacted() {
+    let mut lab = lab();
+    lab.create(on("a", "", 0));
+    lab.hub.block(1);
+    lab.put("a", "1");
+    lab.put("a", "2");
+    lab.compact(3);
+    assert_eq!(lab.tick(SECOND), []);
+    lab.hub.unblock(&lab.store, 1);
+    assert_eq!(lab.take().iter().map(canceled).collect::<Vec<_>>(), [(0, "", 3)]);
+}
+
+#[test]
+fn the_watchers_of_one_stream_do_not_all_get_a_large_history_at_once() {
+    let mut lab = lab();
+    lab.put("a", &"x".repeat(5 << 20));
+    for _ in 0..3 {
+        lab.create(on("a", "", 1));
+    }
+    lab.hub.open(2, 0, 0);
+    lab.hub.create(&lab.store, 2, &on("a", "", 1), None);
+    lab.take();
+    let mut tick = |now| {
+        lab.hub.sync(&lab.store, now);
+        lab.hub.take().iter().map(|(stream, it)| (*stream, it.watch_id)).collect::<Vec<_>>()
+    };
+    assert_eq!(tick(SECOND), [(1, 0), (1, 1), (2, 0)]);
+    assert_eq!(tick(2 * SECOND), [(1, 2)]);
+}

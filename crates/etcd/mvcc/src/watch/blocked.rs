@@ -34,6 +34,6 @@ impl WatchHub {
             }
         }
         self.align(store.rev());
-        self.round(store);
+        self.round(store, &mut Default::default());
     }
 }

@@ -1,9 +1,15 @@
 //! Catch-up of unsynced watchers, which read the store's history in rounds.
 
-use super::{Micros, State, WatchHub, WatcherGroup, WatcherId, at};
+use std::collections::BTreeMap;
+
+use super::{Micros, State, StreamId, WatchHub, WatcherGroup, WatcherId, at};
 use crate::store::Stored;
 use crate::{Change, KeyRange, Revision, Store};
 use proto::etcdserverpb::WatchResponse;
+
+/// A stream that has got this many bytes of history gets no further batch until the next tick.
+/// Otherwise its watchers would each buffer a copy before the stream can be blocked.
+const STREAM_BYTES_MAX: usize = 8 << 20;
 
 /// One watcher's changes in one round. Always contains whole revisions.
 #[derive(Debug, Default)]
@@ -42,9 +48,10 @@ impl WatchHub {
     /// another immediately; otherwise the rest wait for the next tick.
     pub fn sync(&mut self, store: &Store, now: Micros) {
         self.align(store.rev());
+        let mut sent_bytes = BTreeMap::new();
         loop {
             let waiting = self.unsynced.len();
-            self.round(store);
+            self.round(store, &mut sent_bytes);
             if self.unsynced.is_empty() || self.unsynced.len() >= waiting {
                 break;
             }
@@ -53,12 +60,19 @@ impl WatchHub {
     }
 
     /// Sends one batch to the longest-waiting watchers and requeues those that are still behind.
-    pub(super) fn round(&mut self, store: &Store) {
+    pub(super) fn round(&mut self, store: &Store, sent_bytes: &mut BTreeMap<StreamId, usize>) {
         let count = self.unsynced.len().min(self.options.round_watchers.max(1));
         let mut chosen: Vec<WatcherId> = self.unsynced.drain(..count).collect();
         chosen.retain(|who| !self.is_compacted(store, *who));
         let batches = self.batches(store, &chosen);
         for (who, batch) in chosen.into_iter().zip(batches) {
+            let sent = sent_bytes.entry(who.0).or_default();
+            if *sent >= STREAM_BYTES_MAX {
+                self.unsynced.push_back(who);
+                continue;
+            }
+            let sizes = batch.changes.iter().map(|it| it.kv.key.len() + it.kv.value.len());
+            *sent = sizes.fold(*sent, usize::saturating_add);
             let changes = batch.changes.iter().enumerate();
             self.send(who, store.rev(), changes, |n| store.previous_kv(&batch.changes[n]));
             let Some(watcher) = self.watchers.get_mut(&who) else { continue };

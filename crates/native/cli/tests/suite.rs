@@ -5,6 +5,7 @@ mod authoring;
 mod inspect;
 mod kubernetes;
 mod lessons;
+mod ports;
 mod procedures;
 mod promises;
 mod real;

@@ -8,10 +8,8 @@ use h2::{RecvStream, SendStream};
 use http::{HeaderMap, Method, Request, Version};
 use prost::Message;
 use proto::{Code, Metadata, Status};
-use tokio::net::TcpStream;
-
-use crate::message::{Frames, frame};
-use crate::status::status_of;
+use transport::grpc::{Frames, frame, status_of};
+use transport::socket::{self, Address, Socket};
 
 /// The flow control windows of a stream and of the connection. HTTP/2's default of 64 KiB would
 /// make a thousand watchers wait for each other.
@@ -34,9 +32,15 @@ impl Connection {
     /// # Errors
     /// Unavailable, with the system's text.
     pub async fn open(address: &str) -> Result<Connection, Status> {
-        let socket = TcpStream::connect(address).await.map_err(unavailable)?;
-        // Disable Nagle's algorithm so that small requests are not delayed.
-        socket.set_nodelay(true).map_err(unavailable)?;
+        let socket = socket::dial(&Address::of_url(address)).await.map_err(unavailable)?;
+        Connection::over(socket, address).await
+    }
+
+    /// Like [`Connection::open`], on a socket that is already connected, for example with TLS.
+    ///
+    /// # Errors
+    /// Unavailable, with the system's text.
+    pub async fn over(socket: Socket, address: &str) -> Result<Connection, Status> {
         let (requests, driver) = h2::client::Builder::new()
             .initial_window_size(STREAM_WINDOW)
             .initial_connection_window_size(CONNECTION_WINDOW)
@@ -96,7 +100,7 @@ impl Connection {
         let mut requests = self.requests.clone().ready().await.map_err(unavailable)?;
         let head = self.head(method, metadata)?;
         let (response, body) = requests.send_request(head, false).map_err(unavailable)?;
-        let receiver = Receiver { state: State::Head(response), frames: Frames::default() };
+        let receiver = Receiver { state: State::Head(response), frames: Frames::new(usize::MAX) };
         Ok((Sender { body }, receiver))
     }
 
@@ -129,6 +133,14 @@ impl Sender {
     /// Unavailable when the stream has ended.
     pub fn send(&mut self, message: &[u8]) -> Result<(), Status> {
         self.body.send_data(frame(message), false).map_err(unavailable)
+    }
+
+    /// Sends bytes without gRPC's framing, to test a server with malformed input.
+    ///
+    /// # Errors
+    /// As [`Sender::send`].
+    pub fn send_raw(&mut self, bytes: &[u8]) -> Result<(), Status> {
+        self.body.send_data(Bytes::copy_from_slice(bytes), false).map_err(unavailable)
     }
 
     /// Sends a final message and half-closes the stream.

@@ -3,7 +3,7 @@
 //! Tests compare the lab's member with a real one request by request, and `cargo xtask bench`
 //! measures both in one run. The client has only the gRPC features that this needs: unary calls and
 //! streams over HTTP/2 with prior knowledge, the metadata that etcd reads, and status trailers.
-//! Left out: TLS, compression, deadlines, retries and balancing. [`Solo`] is the lab's side of a
+//! Left out: compression, deadlines, retries and balancing. [`Solo`] is the lab's side of a
 //! comparison: one member with its clock and its files.
 //!
 //! This crate does real I/O. It is native only and never part of a Wasm module.
@@ -11,12 +11,9 @@
 #![deny(clippy::unwrap_used)]
 
 mod connection;
-mod message;
 mod real;
 mod solo;
-mod status;
 
 pub use connection::{Connection, Receiver, Sender};
-pub use message::{Frames, frame};
-pub use real::{ETCD_VARIABLE, RealCluster, RealMember, find_etcd, scratch_dir};
+pub use real::{ETCD_VARIABLE, RealCluster, RealMember, find_etcd, resident_bytes, scratch_dir};
 pub use solo::{Files, Solo};

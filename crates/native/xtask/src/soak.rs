@@ -34,7 +34,7 @@ const PROPERTY_CASES: &str = "5000";
 type Part = fn(&Workspace) -> Result<()>;
 
 /// Every part's name, description and function.
-const PARTS: [(&str, &str, Part); 8] = [
+const PARTS: [(&str, &str, Part); 9] = [
     (
         "simulation",
         "fixed and fresh seeds under all checkers, also on machines and with Kubernetes",
@@ -45,6 +45,7 @@ const PARTS: [(&str, &str, Part); 8] = [
         "every step of every lesson, and every variant of the incidents and exams",
         lessons,
     ),
+    ("kills", "kill -9 of real processes under load, 100 times", kills),
     ("generator", "the generator of the protobuf code", generator),
     ("properties", "many cases of each property test", properties),
     ("page", "all browser tests on the release build, with every lesson and recording", page),
@@ -115,6 +116,14 @@ fn lessons(workspace: &Workspace) -> Result<()> {
         "check",
         "--seeds=1-20",
     ]))
+}
+
+/// `cargo xtask test` runs the same tests with a few rounds.
+fn kills(workspace: &Workspace) -> Result<()> {
+    let mut command = cargo(&workspace.root);
+    command.args(["test", "--locked", "--package", "etcd-lab", "--test", "suite", "--"]);
+    command.args(["--nocapture", "ports::crashes::kill_9"]).env("ETCD_LAB_KILL_ROUNDS", "100");
+    run(command.envs(environment(workspace)?))
 }
 
 /// Lints and tests the code generator, which `cargo xtask test` does not compile.

@@ -1,0 +1,11 @@
+//! `etcd-lab etcd` as a real process, through real sockets and files.
+#![cfg(unix)]
+
+mod bad_clients;
+mod bad_starts;
+mod calls;
+mod certificates;
+mod cluster;
+mod crashes;
+mod one_member;
+mod process;

@@ -1,0 +1,121 @@
+//! Clusters of three processes with peer TLS.
+
+use nix::sys::signal::Signal;
+use proto::etcdserverpb::{
+    MemberAddRequest, MemberListRequest, MemberListResponse, MemberRemoveRequest,
+};
+use proto::method;
+
+use super::calls::Client;
+use super::certificates::Authority;
+use super::process::{Etcd, start_all, until};
+
+async fn three_members(authority: &Authority, flags: &str) -> Vec<Etcd> {
+    let mut members = Etcd::cluster(3, |etcd| {
+        authority.secure_peers(etcd);
+        etcd.set(flags);
+    });
+    start_all(&mut members).await;
+    members
+}
+
+async fn take_leader(members: &mut Vec<Etcd>) -> Etcd {
+    let find = async || {
+        for (at, member) in members.iter().enumerate() {
+            let status = Client::of(member).await.status().await.expect("a status");
+            if status.header.is_some_and(|header| header.member_id == status.leader) {
+                return Ok(at);
+            }
+        }
+        Err("no leader")
+    };
+    let at = until("a leader", find).await;
+    members.remove(at)
+}
+
+#[tokio::test]
+async fn a_killed_leader_is_replaced_and_catches_up_from_a_snapshot_despite_crashes() {
+    let flags = "snapshot-count=10 snapshot-catchup-entries=5";
+    let mut members = three_members(&Authority::new("peers"), flags).await;
+    let mut written = Client::of(&members[0]).await.fill("before", 3).await;
+    let mut lagging = take_leader(&mut members).await;
+    lagging.stop(Signal::SIGKILL).await;
+    let client = Client::of(&members[0]).await;
+    written.extend(client.fill("during", 30).await);
+
+    for (round, point) in [
+        "raftBeforeSaveSnap",
+        "raftBeforeWALSaveSnaphot",
+        "raftAfterSaveSnap",
+        // The last crash has left a complete snapshot, whose installation the restart finishes.
+        "applyBeforeOpenSnapshot",
+    ]
+    .into_iter()
+    .enumerate()
+    {
+        lagging.env.insert("GOFAIL_FAILPOINTS", format!("{point}=panic"));
+        lagging.spawn();
+        assert_eq!(lagging.exit().await.code(), Some(2), "{point}");
+        written.extend(client.fill(&format!("round{round}-"), 20).await);
+    }
+    lagging.env.clear();
+    lagging.start().await;
+    lagging.logged("applied snapshot").await;
+    Client::of(&lagging).await.assert_has(&written).await;
+
+    lagging.stop(Signal::SIGTERM).await;
+    let names = std::fs::read_dir(lagging.path("data/member/snap")).unwrap();
+    let names = names.map(|entry| entry.unwrap().file_name().into_string().unwrap());
+    assert_eq!(names.filter(|name| !name.ends_with(".snap")).collect::<Vec<_>>(), ["db"]);
+}
+
+/// The id of the member with this peer URL.
+async fn id_of(client: &Client, url: &str) -> Option<u64> {
+    let request = MemberListRequest { linearizable: true };
+    let list: MemberListResponse =
+        until("the members", async || client.call(method::cluster::MEMBER_LIST, &request).await)
+            .await;
+    list.members.iter().find(|member| member.peer_ur_ls == [url]).map(|member| member.id)
+}
+
+#[tokio::test]
+async fn an_added_member_gets_the_keys_and_a_removed_one_exits() {
+    // The strict check would refuse every change during the first five seconds.
+    let (authority, flags) = (Authority::new("peers"), "strict-reconfig-check=false");
+    let mut members = three_members(&authority, flags).await;
+    let mut removed = take_leader(&mut members).await;
+    let client = Client::of(&members[0]).await;
+    let mut written = client.fill("before", 3).await;
+
+    let mut added = Etcd::new();
+    authority.secure_peers(&mut added);
+    let initial: Vec<_> =
+        members.iter().chain([&removed, &added]).map(Etcd::initial_entry).collect();
+    added.set_cluster(&initial.join(","));
+    added.set(&format!("initial-cluster-state=existing {flags}"));
+    let request = MemberAddRequest { peer_ur_ls: vec![added.peer_url().into()], is_learner: false };
+    // A change may take effect although its call fails, so the member list decides.
+    let add = async || {
+        let result = client.call::<()>(method::cluster::MEMBER_ADD, &request).await;
+        id_of(&client, added.peer_url()).await.ok_or(result)
+    };
+    until("the addition", add).await;
+    // The new member may ask any of the others for the list.
+    for member in members.iter().chain([&removed]) {
+        assert!(id_of(&Client::of(member).await, added.peer_url()).await.is_some());
+    }
+    added.start().await;
+
+    let request = MemberRemoveRequest { id: id_of(&client, removed.peer_url()).await.unwrap() };
+    let remove = async || {
+        let result = client.call::<()>(method::cluster::MEMBER_REMOVE, &request).await;
+        id_of(&client, removed.peer_url()).await.map_or(Ok(()), |_| Err(result))
+    };
+    until("the removal", remove).await;
+    assert_eq!(removed.exit().await.code(), Some(0));
+
+    // A quorum now needs the new member.
+    members[1].stop(Signal::SIGTERM).await;
+    written.extend(client.fill("after", 3).await);
+    Client::of(&added).await.assert_has(&written).await;
+}

@@ -1,0 +1,150 @@
+//! Crashes under load, and real etcd on the files that they leave.
+//!
+//! A killed process loses nothing that is in the page cache, so these tests check the order of writes
+//! and the recovery. The simulated disk, which drops unsynced bytes, checks the syncs.
+
+use std::sync::{Arc, Mutex};
+
+use bytes::Bytes;
+use nix::sys::signal::Signal;
+use real_etcd::{RealMember, find_etcd};
+use tokio::task::JoinSet;
+use transport::os::random_u64;
+
+use super::calls::{Client, Keys, http};
+use super::process::{Etcd, Port, start_all, until};
+
+/// The number of times that members are killed. `cargo xtask soak kills` sets it.
+const ROUNDS_VARIABLE: &str = "ETCD_LAB_KILL_ROUNDS";
+const WRITERS: usize = 6;
+/// Snapshots and compactions are frequent, so that the database file is both appended to and
+/// rewritten all the time.
+const FLAGS: &str = "snapshot-count=30 snapshot-catchup-entries=20";
+const COMPACT_EVERY: i64 = 70;
+
+/// Clients that write new keys until this is dropped.
+struct Load {
+    _writers: JoinSet<()>,
+}
+
+/// The acknowledged writes of all rounds.
+#[derive(Clone, Default)]
+struct Acknowledged(Arc<Mutex<Keys>>);
+
+impl Acknowledged {
+    fn keys(&self) -> std::sync::MutexGuard<'_, Keys> {
+        self.0.lock().expect("no writer has panicked")
+    }
+
+    async fn load(&self, members: &[Etcd]) -> Load {
+        let mut clients = Vec::new();
+        for member in members.iter().cycle().take(WRITERS) {
+            clients.push(Client::of(member).await);
+        }
+        Load { _writers: clients.into_iter().map(|client| self.clone().write(client)).collect() }
+    }
+
+    async fn write(self, client: Client) {
+        loop {
+            let key = format!("{:016x}", random_u64());
+            let value = Bytes::from(key.repeat(1 + random_u64() as usize % 16));
+            let Ok(revision) = client.try_put(&key, &value).await else {
+                tokio::time::sleep(std::time::Duration::from_millis(10)).await;
+                continue;
+            };
+            self.keys().insert(key, (value, revision));
+            if revision % COMPACT_EVERY == 0 {
+                let _ = client.compact(revision).await;
+            }
+        }
+    }
+
+    async fn assert_kept(&self, members: &[Etcd]) {
+        let written = self.keys().clone();
+        for member in members {
+            Client::of(member).await.assert_has(&written).await;
+        }
+    }
+}
+
+/// Kills all members in every other round, and otherwise the first one or two of a rotating order.
+async fn kill_under_load(size: usize) {
+    let rounds = std::env::var(ROUNDS_VARIABLE).map_or(3, |it| it.parse().expect("a number"));
+    let (mut members, acknowledged) =
+        (Etcd::cluster(size, |etcd| etcd.set(FLAGS)), Acknowledged::default());
+    start_all(&mut members).await;
+    for round in 0..rounds {
+        let wanted = acknowledged.keys().len() + 50 + random_u64() as usize % 150;
+        let load = acknowledged.load(&members).await;
+        let enough = async || (acknowledged.keys().len() >= wanted).then_some(()).ok_or("too few");
+        until("acknowledged writes", enough).await;
+        members.rotate_left(round % size);
+        let killed = &mut members[..[size, 1, size, 2][round % 4].min(size)];
+        for member in killed.iter_mut() {
+            member.stop(Signal::SIGKILL).await;
+        }
+        start_all(killed).await;
+        drop(load);
+        acknowledged.assert_kept(&members).await;
+    }
+    println!("{size} members, {rounds} rounds, {} acknowledged writes", acknowledged.keys().len());
+}
+
+#[tokio::test]
+async fn kill_9_of_one_member_loses_no_acknowledged_write() {
+    kill_under_load(1).await;
+}
+
+#[tokio::test]
+async fn kill_9_of_three_members_loses_no_acknowledged_write() {
+    kill_under_load(3).await;
+}
+
+#[tokio::test]
+async fn a_crash_between_the_steps_of_a_commit_or_snapshot_loses_no_acknowledged_write() {
+    let (mut members, acknowledged) = ([Etcd::new()], Acknowledged::default());
+    let gofail = Port::new();
+    members[0].set(FLAGS);
+    members[0].env.insert("GOFAIL_HTTP", gofail.address.clone());
+    members[0].start().await;
+    for point in ["beforeCommit", "afterCommit", "raftBeforeWALSaveSnaphot", "walAfterSync"] {
+        let set = http(&gofail.address, &format!("PUT /{point}"), "4*off->panic").await;
+        assert_eq!(set.0, 204);
+        let load = acknowledged.load(&members).await;
+        assert_eq!(members[0].exit().await.code(), Some(2), "{point}");
+        drop(load);
+        members[0].start().await;
+        acknowledged.assert_kept(&members).await;
+    }
+    assert!(acknowledged.keys().len() > 100);
+}
+
+#[tokio::test]
+async fn real_etcd_starts_from_our_data_directory() {
+    let Some(program) = find_etcd() else {
+        return test_support::skip("no etcd is installed (Debian: etcd-server)");
+    };
+    let version = std::process::Command::new(&program).arg("--version").output().unwrap().stdout;
+    let version = String::from_utf8(version).unwrap();
+    let release = version.split_whitespace().nth(2).and_then(|it| it.rsplit_once('.')).unwrap().0;
+    for signal in [Signal::SIGTERM, Signal::SIGKILL] {
+        let mut etcd = Etcd::new();
+        etcd.env.insert("ETCD_LAB_PROFILE", release.into());
+        etcd.set("snapshot-count=30");
+        etcd.start().await;
+        let client = Client::of(&etcd).await;
+        client.fill("key", 40).await;
+        client.compact(20).await.unwrap();
+        client.fill("key", 35).await;
+        let written = client.keys().await;
+        etcd.stop(signal).await;
+
+        let flags = ["--heartbeat-interval=10", "--election-timeout=100"];
+        let real =
+            RealMember::start(&program, &etcd.name, &etcd.path("data"), &flags).await.unwrap();
+        let client = Client::at(real.endpoint()).await;
+        assert_eq!(client.keys().await, written, "{signal}");
+        assert_eq!(client.compact(20).await, Err(proto::error::compacted()));
+        client.put("new", b"value").await;
+    }
+}

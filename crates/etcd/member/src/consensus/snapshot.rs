@@ -23,6 +23,8 @@ use crate::{LogMessage, MemberConfig, Micros, PlantedBug, limits};
 pub(super) struct Snapshots {
     /// Index of the newest on the disk; 0 for none.
     taken: u64,
+    /// The next one is due whatever the number of entries.
+    is_forced: bool,
     /// Their files, the oldest first.
     paths: Vec<String>,
     /// Since when each follower has been waiting for one.
@@ -45,6 +47,7 @@ impl Snapshots {
         let kept = |max: u32| if max == 0 { usize::MAX } else { max as usize };
         Snapshots {
             taken,
+            is_forced: false,
             paths,
             waiting_since_us: BTreeMap::new(),
             every_entries: config.snapshot_entries(),
@@ -82,7 +85,12 @@ impl Consensus {
     pub(crate) fn is_snapshot_due(&self, applied: u64, state_bytes: u64) -> bool {
         let Snapshots { taken, every_entries, data_bytes_max, .. } = self.snapshots;
         applied > taken.saturating_add(every_entries)
+            || (applied > taken && self.snapshots.is_forced)
             || (applied > taken && self.is_log_full() && state_bytes < data_bytes_max / 2)
+    }
+
+    pub(crate) fn force_snapshot(&mut self) {
+        self.snapshots.is_forced = true;
     }
 
     fn is_log_full(&self) -> bool {
@@ -131,6 +139,7 @@ impl Consensus {
         let with_conf_state = self.snapshots.with_conf_state;
         self.wal.encode_snapshot(snapshot, with_conf_state, &mut self.batch.bytes);
         self.snapshots.taken = snapshot.get_metadata().index;
+        self.snapshots.is_forced = false;
         self.snapshots.paths.push(path);
         if self.planted == Some(PlantedBug::PurgedTooEarly) {
             self.purge(out);

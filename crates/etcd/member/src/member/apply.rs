@@ -3,6 +3,7 @@
 //! way, from `state` to `consensus`.
 
 use bytes::Bytes;
+use proto::Profile;
 
 use super::Running;
 use crate::conf_change::{Change, Kind};
@@ -10,7 +11,7 @@ use crate::consensus::{self, Committed, Entry, Received};
 use crate::io::{AppliedEntry, Trace};
 use crate::services::{Applied, is_over_quota};
 use crate::state::{self, attributes_id};
-use crate::version::ClusterVersion;
+use crate::version::{ClusterVersion, Version};
 use crate::{LogMessage, Micros, limits};
 
 /// Committed entries.
@@ -89,6 +90,14 @@ impl Running {
         }
         match self.check_version() {
             Ok(Some(before)) => {
+                // The older release could not start from a snapshot with the newer cluster version
+                // (`ForceSnapshot` in `ClusterVersionSet`).
+                if self.config.profile >= Profile::V3_6
+                    && Version::parse(&self.cluster_version.version)
+                        < Version::parse(&before.version)
+                {
+                    self.consensus.force_snapshot();
+                }
                 self.log_version(&before.version);
                 self.trace_membership();
             }

@@ -59,3 +59,22 @@ fn a_server_of_3_4_does_not_know_downgrades() {
     let refused = downgrade(&mut lab, DowngradeAction::Validate, "3.3.0");
     assert_eq!(refused.map_err(|status| status.code), Err(Code::Unimplemented));
 }
+
+#[test]
+fn a_downgraded_member_starts_although_an_earlier_snapshot_has_the_newer_version() {
+    let mut lab = Lab::with(1, |config| {
+        config.profile = Profile::V3_7;
+        config.snapshot_count = 20;
+    });
+    lab.run(12 * S);
+    for _ in 0..20 {
+        lab.put(0, "key", "value");
+    }
+    assert_eq!(downgrade(&mut lab, DowngradeAction::Enable, "3.6.0").map(drop), Ok(()));
+    lab.run(12 * S);
+    lab.kill(0);
+    lab.seats[0].config.profile = Profile::V3_6;
+    lab.start(0);
+    lab.settle();
+    assert_eq!(lab.get(0, "key").as_deref(), Some("value"));
+}

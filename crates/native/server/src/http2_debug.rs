@@ -8,14 +8,14 @@ use http::{Request, Version};
 
 use crate::system::Stream;
 
-pub(crate) fn is_enabled() -> bool {
+fn is_enabled() -> bool {
     static IS_ENABLED: LazyLock<bool> =
         LazyLock::new(|| std::env::var("GODEBUG").is_ok_and(|it| it.contains("http2debug=2")));
     *IS_ENABLED
 }
 
 pub(crate) fn print<B>(request: &Request<B>) {
-    if request.version() == Version::HTTP_2 {
+    if is_enabled() && request.version() == Version::HTTP_2 {
         let _ = Stream::Stderr.write_all(&lines(request, transport::os::wall_us()));
     }
 }

@@ -9,7 +9,7 @@ use anyhow::Result;
 
 use super::{Row, rows_of};
 use crate::process::{cargo, output};
-use crate::upstream::programs::{our_program, real_etcd};
+use crate::upstream::programs::{lab_program, real_etcd};
 use crate::workspace::Workspace;
 
 pub(super) fn measure(workspace: &Workspace) -> Result<Vec<Row>> {
@@ -17,7 +17,7 @@ pub(super) fn measure(workspace: &Workspace) -> Result<Vec<Row>> {
     let _ = fs::remove_dir_all(&dir);
     fs::create_dir_all(&dir)?;
     let ours = dir.join("etcd");
-    output(Command::new("ln").arg("-s").arg(our_program(workspace)?).arg(&ours))?;
+    output(Command::new("ln").arg("-s").arg(lab_program(workspace)?).arg(&ours))?;
     let mut command = cargo(&workspace.root);
     command.args(["run", "--quiet", "--release", "--package", "real-etcd"]);
     command.args(["--bin", "processes-bench", "--"]).args([ours, real, dir]);

@@ -264,6 +264,19 @@ fn has_token(list: &str, token: &str) -> bool {
     list.split(',').any(|item| item.trim().eq_ignore_ascii_case(token))
 }
 
+/// The response to a request for a file, for a server that has its own HTTP. `header` looks up a
+/// request header by its lower-case name.
+pub fn respond(
+    pages: &dyn Pages,
+    method: &str,
+    path: &str,
+    header: impl Fn(&str) -> String,
+) -> Answer {
+    let (accept_encoding, if_none_match) = (header("accept-encoding"), header("if-none-match"));
+    let (method, path) = (method.into(), path.into());
+    answer(pages, &Request { method, path, accept_encoding, if_none_match, close: false })
+}
+
 fn answer(pages: &dyn Pages, request: &Request) -> Answer {
     if request.method != "GET" && request.method != "HEAD" {
         let mut answer = Answer::text(405);
@@ -361,10 +374,11 @@ fn mime(name: &str) -> &'static str {
     }
 }
 
-struct Answer {
-    status: u16,
-    headers: Vec<(&'static str, String)>,
-    body: Cow<'static, [u8]>,
+/// A response, without the headers that all responses have.
+pub struct Answer {
+    pub status: u16,
+    pub headers: Vec<(&'static str, String)>,
+    pub body: Cow<'static, [u8]>,
 }
 
 impl Answer {

@@ -165,6 +165,11 @@ impl Front {
 }
 
 impl Connection {
+    /// The same record that [`Request::client`] returns for this connection's calls.
+    pub fn client(&self) -> &Arc<Client> {
+        &self.client
+    }
+
     /// Answers one gRPC or HTTP request.
     pub async fn handle(self: Arc<Self>, request: ::http::Request<Incoming>) -> Response<Body> {
         let content_type = request.headers().get(header::CONTENT_TYPE);

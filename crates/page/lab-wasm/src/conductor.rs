@@ -22,11 +22,11 @@ use frame::{
     FLIGHT_LINGER_US, FLIGHT_LINGER_WALL_MS, FromLab, Look, Looked, SessionOptions, StepWhat,
     WorkerReport,
 };
+use lab::answers::Answers;
 use lab::checkpoints::Lineage;
 use lab::{Lab, Micros, stepping};
 use member::{Input, MemberConfig, MemberStatus};
 
-use crate::answers::Answers;
 use crate::hooks;
 use crate::opening::OpeningState;
 use crate::pump::{Barrier, Measuring};

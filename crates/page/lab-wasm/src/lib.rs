@@ -9,7 +9,6 @@
 
 #![deny(clippy::unwrap_used)]
 
-mod answers;
 mod checkpoints;
 mod conductor;
 pub mod exports;

@@ -6,6 +6,7 @@ use member::{Input, MemberConfig, TICK_US, Trace};
 use proto::Profile;
 
 use crate::events::role_text;
+use crate::outside::Outside;
 use crate::queue::Event;
 use crate::slot::Process;
 use crate::tamper::Planted;
@@ -26,11 +27,15 @@ impl World {
                 let actor = self.member_named(member)?;
                 self.member_act(time, actor, *kind)?;
             }
+            Action::Cut { groups } if self.outside.is_some() => {
+                self.cut_with_clients(time, groups)?;
+            }
             Action::Cut { groups } => self.cut(time, groups)?,
             Action::CutOneWay { from, to } => self.cut_one_way(time, from, to)?,
             Action::Heal => {
                 if self.options.planted != Some(Planted::NoHealing) {
                     self.network.heal();
+                    self.outside.iter_mut().for_each(Outside::heal);
                     self.send_again(time);
                 }
                 self.log.act(time, "lab", "all partitions are healed");
@@ -338,7 +343,7 @@ impl World {
         }
     }
 
-    fn cut(&mut self, time: Micros, groups: &[Vec<String>]) -> Result<(), String> {
+    pub(crate) fn cut(&mut self, time: Micros, groups: &[Vec<String>]) -> Result<(), String> {
         let sides: Vec<Vec<ActorId>> =
             groups.iter().map(|group| self.actors_named(group)).collect::<Result<_, _>>()?;
         let all: Vec<ActorId> = sides.iter().flatten().copied().collect();
@@ -357,6 +362,9 @@ impl World {
     }
 
     fn cut_one_way(&mut self, time: Micros, from: &[String], to: &[String]) -> Result<(), String> {
+        if from.iter().chain(to).any(|name| self.outside_client_named(name).is_some()) {
+            return Err("a client's connection is cut in both directions; use '|'".into());
+        }
         let (sources, targets) = (self.actors_named(from)?, self.actors_named(to)?);
         if sources.iter().any(|source| targets.contains(source)) {
             return Err("a member is on both sides of the partition".into());

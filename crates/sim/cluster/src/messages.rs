@@ -330,7 +330,7 @@ impl World {
         );
     }
 
-    fn on_connection(&mut self, time: Micros, host: u16, target: ActorId, sent: Sent) {
+    pub(crate) fn on_connection(&mut self, time: Micros, host: u16, target: ActorId, sent: Sent) {
         let source = ActorId::Host(host);
         let fate = self.network.send_on_connection(time, source, target);
         if let Sent::Member(Input::Message { call, .. }) = &sent
@@ -377,7 +377,7 @@ impl World {
         }
     }
 
-    fn open_call(&self, host: u16, host_call: u64) -> Option<(CallId, ActorId)> {
+    pub(crate) fn open_call(&self, host: u16, host_call: u64) -> Option<(CallId, ActorId)> {
         let call = *self.host_calls.get(&(host, host_call))?;
         Some((call, self.calls.get(&call)?.to))
     }
@@ -452,7 +452,7 @@ fn call_flight(
 }
 
 /// Client input, in the type that the server expects.
-enum Sent {
+pub(crate) enum Sent {
     Member(Input),
     Host(HostInput),
 }

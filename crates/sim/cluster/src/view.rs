@@ -181,9 +181,11 @@ impl World {
                 self.endpoint(at),
             );
         }
-        let cuts = self.cuts();
+        let mut cuts = self.cuts();
+        cuts.extend(self.blackhole_links().map(|link| format!("{}>{}", link.from, link.to)));
         let cuts = if cuts.is_empty() { "none".to_string() } else { cuts.join(" ") };
         text += &format!("cut links: {cuts}\n");
+        text += &self.outside_status();
         text += &format!("time: {} ms\n", self.now() / 1000);
         text
     }
@@ -357,10 +359,10 @@ fn flight_text(record: &FlightRecord) -> String {
     text
 }
 
-/// 2379, 22379, 32379 ... as in the recorded transcripts. `number` is 1 to 6.
+/// 2379, 22379, 32379 ... as in the recorded transcripts. From member 7 on, the number wraps around.
 pub fn usual_client_port(number: u16) -> u16 {
     match number {
         1 => 2379,
-        number => number * 10_000 + 2379,
+        number => number.wrapping_mul(10_000).wrapping_add(2379),
     }
 }

@@ -171,6 +171,8 @@ pub struct World {
     pub(crate) tampering: Tampering,
     /// Number of losses already in the event log.
     losses_logged: usize,
+    /// Set if the world runs in real time for real clients.
+    pub(crate) outside: Option<crate::outside::Outside>,
 }
 
 /// A `lab` command that is answered once members are healthy.
@@ -211,6 +213,7 @@ impl World {
             votes: 0,
             tampering: Tampering::default(),
             losses_logged: 0,
+            outside: None,
         }
     }
 

@@ -217,7 +217,12 @@ impl InProcess {
 
     /// Tab completion for a position in a console line, as the page requests it.
     pub fn complete(&self, line: &str, cursor: u32) -> Completion {
-        let ask = |looked| self.lab.ask_complete("client", line.to_string(), cursor, looked);
+        self.complete_at("client", line, cursor)
+    }
+
+    /// The same at another console.
+    pub fn complete_at(&self, host: &str, line: &str, cursor: u32) -> Completion {
+        let ask = |looked| self.lab.ask_complete(host, line.to_string(), cursor, looked);
         let answer = match ask(None) {
             Answer::Need(look) => ask(Some(Box::new(self.look(&look).unwrap_or_default()))),
             answer => answer,

@@ -7,6 +7,7 @@
 //!
 //! Module `step` runs the steps of lessons. Not in this crate: memory images, branches and links.
 
+pub mod answers;
 #[cfg(feature = "host")]
 mod case_pki;
 pub mod checkpoints;

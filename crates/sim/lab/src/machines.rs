@@ -10,8 +10,6 @@ use cluster::{Console, HostOptions, World};
 use frame::{MachineOptions, SessionOptions};
 use proto::Profile;
 
-use crate::EPOCH_US;
-
 /// Where `ssh` finds a machine.
 const SSH_PORT: u16 = 22;
 
@@ -35,13 +33,13 @@ fn files(own: &MachineOptions, all: &[MachineOptions]) -> BTreeMap<String, Bytes
 /// If an address is invalid.
 pub(crate) fn build(
     options: &SessionOptions,
-    profile: Profile,
+    (profile, epoch_us): (Profile, u64),
     world: &mut World,
     mut console: impl FnMut(HostOptions) -> Box<dyn Console>,
 ) -> Result<Vec<Machine>, String> {
     let usual = HostOptions {
         seed: options.seed,
-        epoch_us: EPOCH_US,
+        epoch_us,
         profile,
         terminal: true,
         has_kubernetes: options.kubernetes,

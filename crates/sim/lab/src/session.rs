@@ -143,6 +143,19 @@ impl Lab {
         flags: MemberConfig,
         console: impl FnMut(HostOptions) -> Box<dyn Console>,
     ) -> Result<Lab, String> {
+        Lab::with_ports(options, world, flags, (&[], EPOCH_US), console)
+    }
+
+    /// The same with the members' client ports and the Unix time of virtual time zero. A member
+    /// without an entry in `ports` has its usual port. The others answer on that too, so that the
+    /// console's etcdctl finds them without flags.
+    pub fn with_ports(
+        options: SessionOptions,
+        world: WorldOptions,
+        flags: MemberConfig,
+        (ports, epoch_us): (&[u16], Micros),
+        console: impl FnMut(HostOptions) -> Box<dyn Console>,
+    ) -> Result<Lab, String> {
         let has_machines = !options.machines.is_empty();
         if !has_machines && !(1..=MEMBERS_MAX).contains(&options.members) {
             return Err(format!("members must be 1 to {MEMBERS_MAX}, not {}", options.members));
@@ -154,7 +167,7 @@ impl Lab {
         if !has_machines {
             world.add_host("client");
         }
-        let machines = machines::build(&options, profile, &mut world, console)?;
+        let machines = machines::build(&options, (profile, epoch_us), &mut world, console)?;
         let mut lab = Lab {
             world,
             machines,
@@ -172,22 +185,27 @@ impl Lab {
             options,
         };
         if !has_machines {
-            lab.add_members(profile, &flags);
+            lab.add_members(&MemberConfig { profile, epoch_us, ..flags }, ports);
         }
         lab.take_notices();
         Ok(lab)
     }
 
-    fn add_members(&mut self, profile: Profile, flags: &MemberConfig) {
+    fn add_members(&mut self, flags: &MemberConfig, ports: &[u16]) {
+        let peer_port = |number| {
+            let usual = client_port(number) + 1;
+            (usual..u16::MAX).find(|port| !ports.contains(port)).unwrap_or(usual)
+        };
         let peers: Vec<PeerConfig> = (1..=self.options.members)
             .map(|number| PeerConfig {
                 name: format!("m{number}"),
-                peer_urls: vec![format!("http://127.0.0.1:{}", client_port(number) + 1)],
+                peer_urls: vec![format!("http://127.0.0.1:{}", peer_port(number))],
             })
             .collect();
         let scheme = if flags.client_tls.is_some() { "https" } else { "http" };
         for number in 1..=self.options.members {
-            let port = client_port(number);
+            let usual = client_port(number);
+            let port = ports.get(number as usize - 1).copied().unwrap_or(usual);
             let own = &peers[(number - 1) as usize];
             let id = member::id::member_id(&own.peer_urls, TOKEN, None);
             let config = MemberConfig {
@@ -195,12 +213,10 @@ impl Lab {
                 initial_cluster: peers.clone(),
                 initial_cluster_token: TOKEN.into(),
                 advertise_client_urls: vec![format!("{scheme}://127.0.0.1:{port}")],
-                profile,
                 seed: self.options.seed,
-                epoch_us: EPOCH_US,
                 enable_v2: self.options.v2
                     || flags.enable_v2
-                    || MemberConfig::serves_v2_by_default(profile),
+                    || MemberConfig::serves_v2_by_default(flags.profile),
                 quota_backend_bytes: match self.options.quota_backend_bytes {
                     0 => flags.quota_backend_bytes,
                     bytes => bytes,
@@ -208,6 +224,9 @@ impl Lab {
                 ..flags.clone()
             };
             let actor = self.world.add_member(id, config, port);
+            if port != usual && !ports.contains(&usual) {
+                self.world.add_client_port(actor, usual);
+            }
             self.world.set_data_dir(actor, &data_dir(number));
         }
         for number in 1..=self.options.members {
@@ -406,6 +425,11 @@ impl Lab {
             leader: leader.unwrap_or_default().to_string(),
             last_call: self.world.last_call_of_line(exec),
         }
+    }
+
+    /// Keeps only the first `kept_bytes` of each running line's output for its [`LabEvent::Done`].
+    pub fn trim_outputs(&mut self, kept_bytes: usize) {
+        self.outputs.values_mut().for_each(|output| output.truncate(kept_bytes));
     }
 
     /// Takes the events since the last call, in order.

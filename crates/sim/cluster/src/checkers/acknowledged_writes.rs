@@ -23,6 +23,10 @@ impl Checker for AcknowledgedWrites {
         "acknowledged writes survive"
     }
 
+    fn trim(&mut self, kept: usize) {
+        super::keep_last(&mut self.acknowledged, kept);
+    }
+
     fn step(&mut self, step: &Step<'_>) -> Result<(), String> {
         if let What::Trace(Trace::Role { term, .. }) = step.what {
             self.highest_term = self.highest_term.max(*term);

@@ -18,6 +18,10 @@ impl Checker for EqualStates {
         "equal states"
     }
 
+    fn trim(&mut self, kept: usize) {
+        super::keep_last(&mut self.digests, kept);
+    }
+
     fn step(&mut self, step: &Step<'_>) -> Result<(), String> {
         let What::Trace(Trace::State { index, digest }) = step.what else { return Ok(()) };
         let (first, teller) = *self.digests.entry(*index).or_insert((*digest, step.member));

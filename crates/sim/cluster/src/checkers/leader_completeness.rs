@@ -21,6 +21,13 @@ impl Checker for LeaderCompleteness {
         "leader completeness"
     }
 
+    fn trim(&mut self, kept: usize) {
+        let excess = self.committed.len().saturating_sub(kept);
+        self.committed.drain(..excess);
+        self.terms.drain(..excess);
+        self.offset += excess as u64;
+    }
+
     fn step(&mut self, step: &Step<'_>) -> Result<(), String> {
         let Some(shadow) = step.members.get(usize::from(step.member)) else { return Ok(()) };
         match step.what {

@@ -23,6 +23,10 @@ impl Checker for LogMatching {
         "log matching"
     }
 
+    fn trim(&mut self, kept: usize) {
+        super::keep_last(&mut self.entries, kept);
+    }
+
     fn step(&mut self, step: &Step<'_>) -> Result<(), String> {
         let (first_index, log): (u64, &[LogDigest]) = match step.what {
             What::Trace(Trace::Started { first_index, log, .. }) => {

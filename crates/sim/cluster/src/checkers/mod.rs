@@ -108,6 +108,15 @@ pub struct Tally {
 pub(crate) trait Checker {
     fn name(&self) -> &'static str;
     fn step(&mut self, step: &Step<'_>) -> Result<(), String>;
+    /// Forgets all but the newest `kept` log entries.
+    fn trim(&mut self, _kept: usize) {}
+}
+
+/// Removes all but the last `kept` entries.
+fn keep_last<K: Ord, V>(map: &mut BTreeMap<K, V>, kept: usize) {
+    while map.len() > kept {
+        map.pop_first();
+    }
 }
 
 pub(crate) struct Checkers {
@@ -179,6 +188,17 @@ impl Checkers {
         debug_assert!(self.backlog.is_empty(), "something is not judged yet");
         let judged = self.judge.as_ref().map(|judge| judge.judged()).unwrap_or_default();
         Tally { judged, ..self.tally }
+    }
+
+    /// See [`crate::World::trim_checkers`]. A member's unapplied entries are always kept.
+    pub(crate) fn trim(&mut self, kept: usize) {
+        self.clusters.values_mut().flatten().for_each(|checker| checker.trim(kept));
+        for shadow in &mut self.members {
+            let applied = shadow.applied.saturating_sub(shadow.offset) as usize;
+            let excess = applied.min(shadow.log.len()).saturating_sub(kept);
+            shadow.log.drain(..excess);
+            shadow.offset += excess as u64;
+        }
     }
 
     pub(crate) fn add_member(&mut self, name: &str) {

@@ -19,6 +19,10 @@ impl Checker for StateMachineSafety {
         "state machine safety"
     }
 
+    fn trim(&mut self, kept: usize) {
+        super::keep_last(&mut self.applied, kept);
+    }
+
     fn step(&mut self, step: &Step<'_>) -> Result<(), String> {
         let What::Applied { from, to } = step.what else { return Ok(()) };
         let shadow = &step.members[usize::from(step.member)];

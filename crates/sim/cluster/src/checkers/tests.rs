@@ -66,6 +66,29 @@ fn a_correct_run_has_no_violations() {
 }
 
 #[test]
+fn trimmed_checkers_hold_few_entries_and_still_catch_a_lost_one() {
+    let mut checkers = Checkers::all();
+    let see = |checkers: &mut Checkers, member, trace| {
+        checkers.saw(0, Observation::Trace { member, trace });
+        checkers.catch_up();
+        checkers.trim(3);
+    };
+    for (member, name) in (0..).zip(["m1", "m2"]) {
+        checkers.add_member(name);
+        see(&mut checkers, member, started(&[]));
+    }
+    for (index, member) in (1..=20).flat_map(|index| [(index, 0), (index, 1)]).take(39) {
+        see(&mut checkers, member, appended(index, &[entry(1, index)]));
+        see(&mut checkers, member, Trace::Committed { index });
+        see(&mut checkers, member, applied(index));
+    }
+    see(&mut checkers, 0, leader(2));
+    assert_eq!((checkers.violations(), checkers.members[0].log.len()), (&[][..], 3));
+    see(&mut checkers, 1, leader(3));
+    assert!(checkers.violations()[0].contains("without the committed entry 20"));
+}
+
+#[test]
 fn two_leaders_of_a_term_are_caught() {
     assert_eq!(found(&[(0, leader(2)), (1, leader(2))], &[], &[]), "one leader per term");
 }

@@ -7,6 +7,7 @@ use member::{Input, TICK_US};
 
 use super::{Batch, Notice, Turn, Window, World};
 use crate::network::Fate;
+use crate::outside::Outside;
 use crate::queue::Event;
 use crate::slot::Process;
 use crate::{ActorId, HostInput, Micros};
@@ -43,6 +44,9 @@ impl World {
         };
         match &action {
             Action::Wait { .. } | Action::Settle => self.wait(start, action, origin),
+            action if action.is_about_time() && self.outside.is_some() => {
+                self.lab_reply(start, origin, Err(crate::KEEPS_WALL_TIME.into()));
+            }
             // Reply to the console first, because the action may pause time.
             action if action.is_about_time() && origin.is_some() => {
                 self.lab_reply(start, origin, Ok(String::new()));
@@ -77,8 +81,13 @@ impl World {
                         Event::Host(input) => input,
                         event => unreachable!("{event:?} for a host"),
                     };
-                    let items = events.into_iter().map(input).collect();
-                    hosts.entry(to).or_default().push(Turn { time, items });
+                    let mut items = events.into_iter().map(input).collect();
+                    if let Some(outside) = &mut self.outside {
+                        items = outside.intercept(to, items);
+                    }
+                    if !items.is_empty() {
+                        hosts.entry(to).or_default().push(Turn { time, items });
+                    }
                 }
                 None => unreachable!("a window ends before the world's next event"),
             }
@@ -139,7 +148,9 @@ impl World {
             return None;
         }
         if slot.process == Process::Paused {
-            slot.backlog.push(input);
+            if !(self.outside.is_some() && Outside::overflows(slot, &input)) {
+                slot.backlog.push(input);
+            }
             return None;
         }
         Some(input)

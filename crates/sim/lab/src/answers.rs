@@ -1,5 +1,7 @@
 //! Pending replies to the page. Each is sent right after a frame that shows its effect, so that
 //! `state()` already reflects it.
+//!
+//! The conductor in the browser and `etcd-lab up` share this.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +10,7 @@ use frame::session::REPLAYED_CALL_MIN;
 
 /// The page's open calls, by the condition that they wait for.
 #[derive(Default)]
-pub(crate) struct Answers {
+pub struct Answers {
     /// Ready to go with the next frame, in order.
     ready: Vec<FromLab>,
     /// Foreground commands: exec number to call.
@@ -24,72 +26,77 @@ pub(crate) struct Answers {
 }
 
 impl Answers {
-    pub(crate) fn acted(&mut self, call: u64, result: Result<String, String>) {
+    pub fn acted(&mut self, call: u64, result: Result<String, String>) {
         self.ready.push(FromLab::Acted { call, result });
     }
 
-    pub(crate) fn with_frame(&mut self, message: FromLab) {
+    pub fn with_frame(&mut self, message: FromLab) {
         self.ready.push(message);
     }
 
-    pub(crate) fn exec(&mut self, exec: u64, call: u64) {
+    pub fn exec(&mut self, exec: u64, call: u64) {
         self.execs.insert(exec, call);
     }
 
-    pub(crate) fn call_of(&self, exec: u64) -> Option<u64> {
+    pub fn call_of(&self, exec: u64) -> Option<u64> {
         let last = self.last.filter(|(ended, _)| *ended == exec).map(|(_, call)| call);
         self.execs.get(&exec).copied().or(last)
     }
 
+    /// The call of the newest line that has not ended.
+    pub fn running_call(&self) -> Option<u64> {
+        self.execs.values().next_back().copied()
+    }
+
     /// Drops a line that will never finish, and returns its call.
-    pub(crate) fn forget(&mut self, exec: u64) -> Option<u64> {
+    pub fn forget(&mut self, exec: u64) -> Option<u64> {
         self.execs.remove(&exec)
     }
 
     /// Records that a line has ended, and returns its call.
-    pub(crate) fn done(&mut self, exec: u64) -> Option<u64> {
+    pub fn done(&mut self, exec: u64) -> Option<u64> {
         let call = self.execs.remove(&exec)?;
         self.last = Some((exec, call));
         Some(call)
     }
 
     /// Whether a line that the user entered is running, as opposed to a replayed one.
-    pub(crate) fn has_new_line(&self) -> bool {
+    pub fn has_new_line(&self) -> bool {
         self.execs.values().any(|call| *call < REPLAYED_CALL_MIN)
     }
 
     /// Forgets the page's calls for a seek. Running lines continue under the calls of `call_of`.
-    pub(crate) fn rewind(&mut self, call_of: impl Fn(u64) -> u64) {
+    pub fn rewind(&mut self, call_of: impl Fn(u64) -> u64) {
         let execs = self.execs.keys().map(|exec| (*exec, call_of(*exec))).collect();
         let last = self.last.map(|(exec, _)| (exec, call_of(exec)));
         *self = Answers { execs, last, ..Answers::default() };
     }
 
-    pub(crate) fn at_hold(&mut self, call: u64) {
+    pub fn at_hold(&mut self, call: u64) {
         self.at_hold.push(call);
     }
 
-    pub(crate) fn held(&mut self) {
+    pub fn held(&mut self) {
         for call in std::mem::take(&mut self.at_hold) {
             self.acted(call, Ok(String::new()));
         }
     }
 
-    pub(crate) fn at_end(&mut self, call: u64, actor: u16) {
+    pub fn at_end(&mut self, call: u64, actor: u16) {
         self.at_end.push((call, actor));
     }
 
-    pub(crate) fn ended(&mut self, actor: u16) {
+    pub fn ended(&mut self, actor: u16) {
         for (call, _) in self.at_end.extract_if(.., |(_, a)| *a == actor).collect::<Vec<_>>() {
             self.acted(call, Ok(String::new()));
         }
     }
 
-    pub(crate) fn at_health(&mut self, call: u64, port: Option<u16>) {
+    pub fn at_health(&mut self, call: u64, port: Option<u16>) {
         self.at_health.push((call, port));
     }
 
-    pub(crate) fn check_health(&mut self, is_settled: impl Fn(Option<u16>) -> bool) {
+    pub fn check_health(&mut self, is_settled: impl Fn(Option<u16>) -> bool) {
         if self.at_health.is_empty() {
             return;
         }
@@ -100,16 +107,16 @@ impl Answers {
     }
 
     /// Whether the page is waiting for a command or an action to finish.
-    pub(crate) fn is_pending(&self) -> bool {
+    pub fn is_pending(&self) -> bool {
         let has_none = self.execs.is_empty() && self.at_hold.is_empty() && self.at_end.is_empty();
         !(has_none && self.at_health.is_empty())
     }
 
-    pub(crate) fn is_waiting_for_frame(&self) -> bool {
+    pub fn is_waiting_for_frame(&self) -> bool {
         !self.ready.is_empty()
     }
 
-    pub(crate) fn take_ready(&mut self) -> Vec<FromLab> {
+    pub fn take_ready(&mut self) -> Vec<FromLab> {
         std::mem::take(&mut self.ready)
     }
 }

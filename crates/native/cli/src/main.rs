@@ -23,6 +23,7 @@ mod sim;
 mod start_script;
 mod tools;
 mod trace;
+mod up;
 
 use std::ffi::OsString;
 use std::io::IsTerminal;
@@ -47,6 +48,7 @@ Examples:
   etcd-lab serve                        Open the lab in your browser
   etcd-lab sh                           Use etcdctl on a cluster of 3 members
   etcd-lab sh -c 'etcdctl member list'  Run one command
+  etcd-lab up                           Run a cluster for real clients
   etcd-lab sim --help                   Show the options of a command";
 
 const COMPLETIONS_EXAMPLES: &str = "\
@@ -74,6 +76,7 @@ fn command() -> Command {
         .version(env!("CARGO_PKG_VERSION"))
         .subcommands([serve::command(), sh::command(), trace::command(), sim::command()])
         .subcommands([conform::command(), drills::command(), lessons::command(), bench::command()])
+        .subcommands([up::up_command(), up::ctl_command()])
         .subcommands(tools::commands())
         .subcommand(inspect::command())
         .subcommand(page::export::command())
@@ -116,6 +119,8 @@ fn main() -> ExitCode {
 fn run(matches: &ArgMatches) -> Result<u8> {
     match matches.subcommand() {
         Some(("serve", matches)) => serve::run(matches),
+        Some(("up", matches)) => up::up(matches),
+        Some(("ctl", matches)) => up::ctl(matches),
         Some(("export", matches)) => page::export::run(matches),
         Some(("sh", matches)) => sh::run(matches),
         Some(("trace", matches)) => trace::run(matches),

@@ -14,3 +14,4 @@ mod sessions;
 mod support;
 mod terminal;
 mod unit_files;
+mod up;

@@ -1,0 +1,249 @@
+//! The attached page: answers its messages in place of the conductor in the browser (`lab-wasm`).
+//!
+//! Nothing here can seek or control time, so the page gets no record of the inputs.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use bytes::Bytes;
+use cluster::KEEPS_WALL_TIME;
+use frame::session::What;
+use frame::{Action, After, FLIGHT_LINGER_WALL_MS, FromLab, Kind, ToLab};
+use lab::answers::Answers;
+use lab::{Applied, InProcess, Lab, LabEvent};
+use tokio::sync::mpsc;
+use tokio::time::Instant;
+
+use crate::clients::Clients;
+use crate::commands::NEEDS_RESTART;
+
+/// The shortest time between two frames, and that for an idle page and a quiet cluster.
+const FRAME_INTERVAL: Duration = Duration::from_millis(25);
+const CALM_FRAME_INTERVAL: Duration = Duration::from_millis(500);
+/// How long the diagram shows a message.
+const FLIGHT_LINGER: Duration = Duration::from_millis(FLIGHT_LINGER_WALL_MS);
+const NOT_ATTACHED: &str = "this is not available in a page that is attached to etcd-lab up";
+
+pub(crate) struct Page {
+    id: u64,
+    stream: mpsc::Sender<Bytes>,
+    /// The messages of this round, each after its length.
+    unsent: Vec<u8>,
+    answers: Answers,
+    wants_frame: bool,
+    at_rest: bool,
+    framed: Instant,
+    /// Until when the diagram shows more than heartbeats.
+    busy_until: Instant,
+    /// The terminals that this page has used, and the editors that it has open.
+    terminals: BTreeSet<String>,
+    edits: BTreeSet<u64>,
+}
+
+impl Page {
+    pub(crate) fn new(id: u64, stream: mpsc::Sender<Bytes>) -> Page {
+        Page {
+            id,
+            stream,
+            unsent: Vec::new(),
+            answers: Answers::default(),
+            wants_frame: false,
+            at_rest: false,
+            framed: Instant::now(),
+            busy_until: Instant::now(),
+            terminals: BTreeSet::new(),
+            edits: BTreeSet::new(),
+        }
+    }
+
+    pub(crate) fn id(&self) -> u64 {
+        self.id
+    }
+
+    /// Ends the page's commands, so that the next page finds its terminals free. An empty message
+    /// tells the page that another has replaced it.
+    pub(crate) fn detach(self, lab: &mut Lab, is_replaced: bool) {
+        for edit in self.edits {
+            let _ = lab.edited("client", edit, None);
+        }
+        for host in self.terminals {
+            let _ = lab.interrupt(&host);
+        }
+        if is_replaced {
+            let _ = self.stream.try_send(Bytes::from_static(&[0; 4]));
+        }
+    }
+
+    fn post(&mut self, message: &FromLab) {
+        let bytes = frame::encode(message);
+        self.unsent.extend((bytes.len() as u32).to_le_bytes());
+        self.unsent.extend(bytes);
+    }
+
+    pub(crate) fn handle(&mut self, cluster: &mut InProcess, message: ToLab) {
+        let (call, what) = match message {
+            ToLab::Input { call, what } => (call, what),
+            ToLab::Act { call, action } => (call, What::Act(action)),
+            ToLab::Exec { call, host, line } => (call, What::Exec { host, line }),
+            ToLab::Interrupt { host } => (0, What::Interrupt { host }),
+            ToLab::EndOfInput { host } => (0, What::EndOfInput { host }),
+            ToLab::Editor { host, edit, request } => (0, What::Editor { host, edit, request }),
+            ToLab::Edited { host, edit, text } => {
+                self.edits.remove(&edit);
+                (0, What::Edited { host, edit, text })
+            }
+            ToLab::Start { .. } => return self.answers.with_frame(FromLab::Ready),
+            ToLab::WantFrame { at_rest } => {
+                (self.wants_frame, self.at_rest) = (true, at_rest);
+                return;
+            }
+            query => return self.post(&answer(cluster, query)),
+        };
+        self.input(cluster.lab_mut(), call, what);
+    }
+
+    fn input(&mut self, lab: &mut Lab, call: u64, what: What) {
+        if let What::Act(action) = what {
+            return self.act(lab, call, &action);
+        }
+        let is_line = what.command().is_some() || matches!(what, What::Upload { .. });
+        let host = what.host().map(String::from);
+        match lab.apply(what) {
+            Ok(Applied::Started(exec)) => {
+                self.answers.exec(exec, call);
+                self.terminals.extend(host);
+            }
+            Err(text) if is_line => {
+                let (output, after) = (format!("{text}\n"), After::default());
+                self.answers.with_frame(FromLab::Done { call, code: 1, output, after });
+            }
+            Ok(Applied::Done(_)) | Err(_) => {}
+        }
+    }
+
+    fn act(&mut self, lab: &mut Lab, call: u64, action: &Action) {
+        match action {
+            _ if action.is_about_time() => self.answers.acted(call, Err(KEEPS_WALL_TIME.into())),
+            Action::Wait { target } => match lab.world().port_by_target(target) {
+                Ok(port) => self.answers.at_health(call, Some(port)),
+                Err(text) => self.answers.acted(call, Err(text)),
+            },
+            Action::Settle => self.answers.at_health(call, None),
+            Action::Member { kind: Kind::Stop | Kind::Trap, member } => {
+                match (lab.world().member_named(member), lab.act(action)) {
+                    (Ok(actor), Ok(_)) => self.answers.at_end(call, actor),
+                    (_, result) => self.answers.acted(call, result),
+                }
+            }
+            _ => self.answers.acted(call, lab.act(action)),
+        }
+    }
+
+    /// When the frame that the page has asked for is due.
+    pub(crate) fn next_frame(&self) -> Option<Instant> {
+        let is_calm = self.at_rest && self.busy_until <= self.framed;
+        let interval = if is_calm { CALM_FRAME_INTERVAL } else { FRAME_INTERVAL };
+        self.wants_frame.then(|| self.framed + interval)
+    }
+
+    /// Sends everything that is due. Returns false if the page has gone or has stopped reading.
+    pub(crate) fn report(
+        &mut self,
+        cluster: &InProcess,
+        clients: &Clients,
+        events: Vec<LabEvent>,
+    ) -> bool {
+        let (world, now) = (cluster.lab().world(), Instant::now());
+        events.into_iter().for_each(|event| self.take_event(event));
+        let members = 0..world.member_count() as u16;
+        members.filter(|it| !world.process(*it).is_alive()).for_each(|it| self.answers.ended(it));
+        self.answers.check_health(|port| world.is_settled(port));
+        if self.at_rest && world.has_traffic() {
+            self.busy_until = now + FLIGHT_LINGER;
+        }
+        if self.answers.is_waiting_for_frame() || self.next_frame().is_some_and(|due| due <= now) {
+            let mut frame = cluster.lab().frame(&cluster.statuses(), FLIGHT_LINGER_WALL_MS * 1000);
+            frame.rate_us = 1_000_000;
+            frame.hosts.extend(clients.views(world));
+            frame.links.extend(world.blackhole_links());
+            self.post(&FromLab::Frame(Box::new(frame)));
+            (self.wants_frame, self.framed) = (false, now);
+            self.answers.take_ready().iter().for_each(|answer| self.post(answer));
+        }
+        if self.unsent.is_empty() {
+            return !self.stream.is_closed();
+        }
+        self.stream.try_send(std::mem::take(&mut self.unsent).into()).is_ok()
+    }
+
+    /// Passes on an event of a terminal. Those of an earlier page's lines have no call.
+    fn take_event(&mut self, event: LabEvent) {
+        let call_of = |exec| self.answers.call_of(exec);
+        let message = match event {
+            LabEvent::Output { exec, stderr, text } => {
+                call_of(exec).map(|call| FromLab::Output { call, stderr, text })
+            }
+            LabEvent::Hint { exec, text } => call_of(exec).map(|call| FromLab::Hint { call, text }),
+            LabEvent::Unfinished { exec } => call_of(exec).map(|call| FromLab::Unfinished { call }),
+            LabEvent::Taken { exec, by } => {
+                let by = call_of(by).unwrap_or(0);
+                self.answers.forget(exec).map(|call| FromLab::Taken { call, by })
+            }
+            LabEvent::Done { exec, code, output, after } => {
+                if let Some(call) = self.answers.done(exec) {
+                    self.answers.with_frame(FromLab::Done { call, code, output, after });
+                }
+                None
+            }
+            LabEvent::Edit { exec, edit, path, text } => {
+                self.edits.insert(edit);
+                Some(FromLab::Edit { call: call_of(exec).unwrap_or(0), edit, path, text })
+            }
+            LabEvent::Editor { exec, edit, event } => {
+                Some(FromLab::Editor { call: call_of(exec).unwrap_or(0), edit, event })
+            }
+            LabEvent::Download { name, content, .. } => Some(FromLab::Download { name, content }),
+            LabEvent::Profile { .. } => self.answers.running_call().map(|call| FromLab::Output {
+                call,
+                stderr: true,
+                text: format!("lab: this cluster keeps running; {NEEDS_RESTART}\n"),
+            }),
+            LabEvent::Time(_) | LabEvent::MemberStarted { .. } | LabEvent::MemberEnded { .. } => {
+                None
+            }
+        };
+        message.iter().for_each(|message| self.post(message));
+    }
+}
+
+/// The answer to a message that only reads.
+fn answer(cluster: &InProcess, query: ToLab) -> FromLab {
+    let lab = cluster.lab();
+    match query {
+        ToLab::Look { call, look } => {
+            FromLab::Looked { call, looked: cluster.look(&look).map(Box::new) }
+        }
+        ToLab::Complete { call, host, line, cursor } => {
+            FromLab::Completed { call, completion: cluster.complete_at(&host, &line, cursor) }
+        }
+        ToLab::Timeline { call, question } => {
+            let answer = match frame::decode(&question) {
+                Ok(timeline::Query::History(query)) => frame::encode(&cluster.history(&query)),
+                _ => lab.ask_timeline(&question),
+            };
+            FromLab::Timeline { call, answer }
+        }
+        ToLab::Kubernetes { call, question } => {
+            FromLab::Kubernetes { call, told: lab.ask_kubernetes(&question) }
+        }
+        ToLab::TraceHash { call } => FromLab::TraceHash { call, hash: lab.trace_hash() },
+        ToLab::Workers { call } => FromLab::Workers { call, workers: Vec::new() },
+        ToLab::Checkpoints { call } => FromLab::Checkpoints { call, report: Default::default() },
+        ToLab::Drill { call, .. } => FromLab::Drill { call, reply: Err(NOT_ATTACHED.into()) },
+        ToLab::Step { call, .. } | ToLab::NamedStep { call, .. } | ToLab::Judge { call } => {
+            FromLab::Judged { call, judged: Err(NOT_ATTACHED.into()) }
+        }
+        // The page offers no seek, and runs benchmarks in sessions of their own.
+        _ => FromLab::Fatal(NOT_ATTACHED.into()),
+    }
+}

@@ -6,6 +6,8 @@ import { fetchFile, importFile, reportLoads, reportMissing } from './files.js';
 const READY_TIMEOUT_MS = 30 * 1000;
 
 const boot = (globalThis.etcdlabBoot = {
+  // The cluster's options as a query string, if `etcd-lab up` serves the page.
+  attached: document.documentElement.dataset.attached,
   conductor: null,
   modulePromise: null,
   spawnConductor,
@@ -131,6 +133,20 @@ function spawnConductor(name) {
   return worker;
 }
 
+// Starts the worker that stands in for the conductor when the cluster runs in `etcd-lab up`.
+function attach() {
+  const worker = new Worker('./attached.js');
+  worker.postMessage(location.hash.slice('#token='.length));
+  worker.addEventListener('message', ({ data }) => {
+    if (!data.detached) return;
+    boot.failure = data.detached;
+    boot.onfailure?.(data.detached);
+  });
+  // The address of a restarted lab differs only in its fragment, which alone loads nothing.
+  addEventListener('hashchange', () => location.reload());
+  return worker;
+}
+
 // Fetches the cheat sheet when it is first opened.
 async function fetchCheats() {
   return (await fetchTranslated('./cheats.tsv')).text();
@@ -204,6 +220,7 @@ async function startPage() {
   const [ui] = await Promise.all([import('./ui.js'), speakFirst()]);
   await ui.default({ module_or_path: new URL('./ui.wasm', import.meta.url) });
   styleTheRest();
+  if (boot.attached) return;
   const timeout = new Promise((resolve) => setTimeout(resolve, READY_TIMEOUT_MS));
   Promise.race([globalThis.etcdlab?.ready, timeout])
     .then(loadOffline)
@@ -217,10 +234,12 @@ function start() {
   }
   addEventListener('etcdlab-file', ({ detail }) => receiveFileReport(detail));
   reportLoads();
-  boot.modulePromise = compileLab();
-  boot.modulePromise.catch((error) => fail(say("The cluster's code could not be loaded: {0}", error.message)));
+  if (!boot.attached) {
+    boot.modulePromise = compileLab();
+    boot.modulePromise.catch((error) => fail(say("The cluster's code could not be loaded: {0}", error.message)));
+  }
   try {
-    boot.conductor = spawnConductor('conductor');
+    boot.conductor = boot.attached ? attach() : spawnConductor('conductor');
     boot.conductor.addEventListener('error', (event) => {
       fail(say('The worker ‘conductor’ failed: {0}', event.message || say('its script could not be loaded')));
     });

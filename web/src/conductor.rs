@@ -7,6 +7,8 @@ use js_sys::{Array, ArrayBuffer, Function, Reflect, Uint8Array};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{ErrorEvent, MessageEvent, Worker};
 
+pub(crate) const NOT_WHEN_ATTACHED: &str = draw::texts("This is not available with real clients.");
+
 /// Dropping it stops listening and ends the worker.
 pub(crate) struct Conductor {
     worker: Worker,
@@ -81,6 +83,9 @@ pub(crate) fn booted() -> Result<Worker, String> {
 
 /// Starts an extra conductor for a benchmark. It gets the compiled module from `boot.js`.
 pub(crate) fn spawn(name: &str) -> Result<Worker, String> {
+    if attached().is_some() {
+        return Err(fill(NOT_WHEN_ATTACHED, &[]));
+    }
     let spawn = boot()
         .and_then(|boot| Reflect::get(&boot, &"spawnConductor".into()).ok())
         .and_then(|spawn| spawn.dyn_into::<Function>().ok())
@@ -90,6 +95,11 @@ pub(crate) fn spawn(name: &str) -> Result<Worker, String> {
         .ok()
         .and_then(|w| w.dyn_into::<Worker>().ok())
         .ok_or_else(|| "a worker could not be started".into())
+}
+
+/// The cluster's options as a query string, if the cluster runs in `etcd-lab up`.
+pub(crate) fn attached() -> Option<String> {
+    Reflect::get(&boot()?, &"attached".into()).ok()?.as_string()
 }
 
 /// Any failure that `boot.js` recorded before this module started listening.

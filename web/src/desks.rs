@@ -93,7 +93,7 @@ impl State {
     /// The names of all consoles: each machine's first, followed by its extra ones.
     pub(crate) fn desk_names(&self) -> Vec<Rc<str>> {
         let mut all: Vec<Rc<str>> = Vec::new();
-        for view in &self.frame.hosts {
+        for view in self.frame.hosts.iter().filter(|view| view.at != draw::outside::OUTSIDE) {
             all.push(view.name.as_str().into());
         }
         for opened in self.desks.others.keys().chain([&self.desks.host]) {

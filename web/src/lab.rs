@@ -126,6 +126,10 @@ impl Lab {
             Ok(worker) => worker,
             Err(text) => return self.fail(0, text),
         };
+        if self.state().params.is_attached {
+            self.start_session(worker);
+            return;
+        }
         match self.session_to_open() {
             Some(source) => drop(self.open_session(source, Some(worker))),
             None => self.start_from_address(worker),
@@ -246,6 +250,17 @@ impl Lab {
     /// Sets an extra listener for the session's messages.
     pub(crate) fn listen_beside(&self, ear: Ear) {
         *self.beside.borrow_mut() = Some(ear);
+    }
+
+    /// Whether the cluster runs in `etcd-lab up`. If so, a notice says that the user's request is not
+    /// available.
+    pub(crate) fn refuses_when_attached(self: &Rc<Self>) -> bool {
+        let (is_attached, notice) =
+            (self.state().params.is_attached, fill(conductor::NOT_WHEN_ATTACHED, &[]));
+        if is_attached && !self.state().notices.contains(&notice) {
+            self.dispatch(Event::Notice(notice));
+        }
+        is_attached
     }
 
     /// The name of the active console.

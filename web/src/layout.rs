@@ -178,14 +178,30 @@ impl State {
             // A comparison arranges the panes itself, and starts from this layout's rules.
             _ if self.timeline.comparison.is_some() => Layout::Diagram,
             Some(layout) => layout,
-            None if has_machines || is_about_commands || self.drill.open => Layout::Terminal,
+            None if has_machines
+                || self.view().is_data()
+                || is_about_commands
+                || self.drill.open =>
+            {
+                Layout::Terminal
+            }
             None => Layout::Diagram,
         }
     }
 
     /// The view that the main pane shows.
     pub(crate) fn view(&self) -> View {
-        if self.params.options.kubernetes { self.chosen_view } else { View::Members }
+        if self.views().contains(&self.chosen_view) { self.chosen_view } else { View::Members }
+    }
+
+    /// The views to choose from; none if there is only the Raft diagram. Of a real API server, the
+    /// page knows only the keys.
+    pub(crate) fn views(&self) -> &'static [View] {
+        match (self.params.options.kubernetes, self.params.is_attached) {
+            (true, _) => &View::ALL,
+            (false, true) => &[View::Members, View::Registry],
+            (false, false) => &[],
+        }
     }
 }
 

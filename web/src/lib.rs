@@ -69,9 +69,12 @@ use wasm_bindgen::prelude::*;
 pub fn start() {
     let Some(window) = web_sys::window() else { return };
     conductor::first_words().iter().for_each(language::take);
-    let search = share::address_query(&window);
+    let attached = conductor::attached();
+    let is_attached = attached.is_some();
+    let search = attached.unwrap_or_else(|| share::address_query(&window));
+    let params = params::Params { is_attached, ..params::parse(&search) };
     let remembered = (settings::Settings::load(), settings::load_history());
-    let lab = lab::Lab::new(params::parse(&search).with_profile(remembered.0.profile));
+    let lab = lab::Lab::new(params.with_profile(remembered.0.profile));
     lab.dispatch(state::Event::Remembered(remembered.0, remembered.1));
     api::install(&lab);
     menus::install();

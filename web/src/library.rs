@@ -43,6 +43,9 @@ impl Lab {
         category: Category,
         audience: Option<&'static str>,
     ) {
+        if self.refuses_when_attached() {
+            return;
+        }
         self.change_library(|library| {
             (library.open, library.category, library.audience) = (true, category, audience);
             library.query.clear();

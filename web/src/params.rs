@@ -29,6 +29,8 @@ pub(crate) struct Params {
     pub(crate) assignment: Option<String>,
     /// The URL has no parameters other than the language.
     pub(crate) is_bare: bool,
+    /// The cluster runs in `etcd-lab up`, in real time. The page cannot seek, save or replace it.
+    pub(crate) is_attached: bool,
     /// One sentence for each bad value; the default is used instead.
     pub(crate) complaints: Vec<String>,
 }

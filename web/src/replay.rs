@@ -114,7 +114,11 @@ impl Replays {
         let seen = self.flights.last().map_or(0, |last| last.id);
         let flights = Rc::make_mut(&mut self.flights);
         flights.retain(|flight| flight.arrives_us + KEPT_US > now.time_us);
-        flights.extend(now.flights.iter().filter(|flight| flight.id > seen).cloned());
+        // A real client's request must not be taken for that of the user's command.
+        let is_own =
+            |flight: &&Flight| draw::outside::clients(now).all(|it| it.name != flight.from);
+        flights
+            .extend(now.flights.iter().filter(|flight| flight.id > seen).filter(is_own).cloned());
         let mut replay = None;
         if let Some((acted_us, before)) = &self.action
             && now.time_us < acted_us + CAUSED_US

@@ -54,6 +54,9 @@ impl Lab {
 
     /// Like `seek`, but also while a lesson is in control of the session.
     pub(crate) fn seek_now(self: &Rc<Self>, target: Target) -> Deferred {
+        if self.state().params.is_attached {
+            return Deferred::rejected(crate::conductor::NOT_WHEN_ATTACHED);
+        }
         let Some(seeking) = self.state().seeking.clone() else {
             self.refresh_overview();
             let (call, deferred) = self.open();

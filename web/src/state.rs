@@ -313,6 +313,7 @@ impl State {
             || self.params.assignment.is_some()
             || self.tab.is_some()
             || self.params.options.kubernetes
+            || self.params.is_attached
     }
 
     /// The one way in which the state changes.

@@ -78,8 +78,9 @@ pub(crate) fn App(props: &AppProps) -> Html {
             <Welcome
                 lab={lab.clone()}
                 learning={state.learning.clone()}
-                hidden={state.drill.open || state.params.scene.is_some()}
+                hidden={state.drill.open || state.params.scene.is_some() || state.params.is_attached}
             />
+            { later(lab, &state, Part::Attached) }
             { later(lab, &state, Part::Setting) }
             { violations(&state.shown) }
             <main ref={main}>

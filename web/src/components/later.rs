@@ -6,6 +6,7 @@
 //! feature there is one module, with the same loading sequence.
 
 use super::LabHandle;
+use super::attached::Blackholes;
 use super::cheats::CheatSheet;
 use super::comparison::comparison;
 use super::door::Door;
@@ -54,6 +55,8 @@ const RETRY_DELAY: Duration = Duration::from_secs(5);
 /// A component of the second module.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Part {
+    Attached,
+    Blackholes,
     BranchControls,
     CheatSheet,
     Comparison,
@@ -91,6 +94,9 @@ pub(crate) enum Part {
 fn draw(part: Part, lab: &LabHandle, state: &State) -> Html {
     let lab = lab.clone();
     match part {
+        Part::Attached if state.params.is_attached => super::attached::bar(state),
+        Part::Attached => html! { <span hidden=true></span> },
+        Part::Blackholes => html! { <Blackholes {lab} frame={state.facts.clone()} /> },
         Part::CheatSheet => {
             html! { <CheatSheet {lab} open={state.dialog == Dialog::Cheats} cheats={state.cheats.clone()} /> }
         }
@@ -247,7 +253,9 @@ pub(crate) async fn load(lab: &Rc<Lab>) -> Deferrable {
             && let Ok(code) = cut::sharing().await
         {
             lab.sharing.code.set(Some(code));
-            (code.restore_assignment)(lab);
+            if !lab.state().params.is_attached {
+                (code.restore_assignment)(lab);
+            }
             lab.dispatch(Event::HasAll);
             lab.save_session();
             return code;

@@ -4,6 +4,7 @@
 //! no component renders zero nodes.
 
 pub(crate) mod app;
+mod attached;
 mod banner;
 mod block;
 mod cheats;

@@ -20,6 +20,8 @@ pub(crate) struct Props {
     pub(crate) present: Rc<Frame>,
     pub(crate) replaying: bool,
     pub(crate) kubernetes: bool,
+    /// Draws the real clients, which needs the second module.
+    pub(crate) is_attached: bool,
     pub(crate) started: bool,
     pub(crate) selected: Option<String>,
     pub(crate) keepalives: bool,
@@ -48,7 +50,10 @@ pub(crate) fn Picture(props: &Props) -> Html {
         starting: !props.started,
         language: present(),
     };
-    let scene = draw::draw(&props.frame, &view);
+    let scene = match props.lab.0.sharing.code.get().filter(|_| props.is_attached) {
+        Some(code) => (code.draw_attached)(&props.frame, &view),
+        None => draw::draw(&props.frame, &view),
+    };
     let size = format!("0 0 {} {}", draw::num(scene.width), draw::num(scene.height));
     let group = |mut group: Group| {
         update_attributes(&mut group.sign, &props.present);

@@ -23,14 +23,15 @@ pub(super) fn stage(lab: &LabHandle, state: &State) -> Html {
         <section class="pane cluster" aria-label={say("Cluster")} data-testid="stage">
             <Tabs
                 lab={lab.clone()}
-                view={state.params.options.kubernetes.then(|| state.view())}
+                views={state.views()}
+                view={state.view()}
                 tab={state.tab}
                 layout={state.layout()}
                 is_maximised={state.maximised == Some(Pane::Cluster)}
                 presents={state.presents}
             />
             <div class="stage-head">
-                if state.view() != View::Members && state.has_all {
+                if state.view() != View::Members && state.has_all && !state.params.is_attached {
                     { later(lab, state, Part::KubernetesHeadline) }
                 } else {
                     <Headline lab={lab.clone()} frame={drawn} {started} sets_up={state.sets_up()} caption={caption.clone()} />
@@ -56,8 +57,12 @@ pub(super) fn stage(lab: &LabHandle, state: &State) -> Html {
                 />
             </div>
             { later(lab, state, Part::Comparison) }
-            <Transport lab={lab.clone()} held={frame.held} speed={frame.speed} branch_controls={later(lab, state, Part::BranchControls)} />
-            { timeline_row(lab, state) }
+            if state.params.is_attached {
+                { later(lab, state, Part::Blackholes) }
+            } else {
+                <Transport lab={lab.clone()} held={frame.held} speed={frame.speed} branch_controls={later(lab, state, Part::BranchControls)} />
+                { timeline_row(lab, state) }
+            }
         </section>
     }
 }
@@ -71,7 +76,7 @@ fn views(lab: &LabHandle, state: &State) -> Html {
     let drawn = if is_hidden { state.facts.clone() } else { state.drawn() };
     html! {
         <div class="views">
-            if state.params.options.kubernetes {
+            if !state.views().is_empty() {
                 <div key="registry" class="view" hidden={!view.is_data()}>{ later(lab, state, Part::Registry) }</div>
             }
             if view == View::Kubernetes {
@@ -84,6 +89,7 @@ fn views(lab: &LabHandle, state: &State) -> Html {
                     present={state.facts.clone()}
                     replaying={state.replays.is_on() && !is_hidden}
                     kubernetes={state.params.options.kubernetes}
+                    is_attached={state.params.is_attached && state.has_all}
                     started={state.started}
                     selected={state.selected.clone()}
                     keepalives={state.keepalives}

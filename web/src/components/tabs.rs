@@ -12,8 +12,9 @@ use yew::prelude::*;
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     pub(crate) lab: LabHandle,
-    /// The current view, if there is more than one.
-    pub(crate) view: Option<View>,
+    /// The views to choose from, and the current one.
+    pub(crate) views: &'static [View],
+    pub(crate) view: View,
     pub(crate) tab: Option<Tab>,
     pub(crate) layout: Layout,
     pub(crate) is_maximised: bool,
@@ -31,11 +32,9 @@ pub(crate) fn Tabs(props: &Props) -> Html {
         });
         tab(text, testid, is_shown, show)
     };
-    let views: Html = match props.view {
-        Some(shown) => {
-            View::ALL.into_iter().map(|it| view(it, it.title(), it.testid(), it == shown)).collect()
-        }
-        None => view(View::Members, say("Cluster"), "view-cluster", props.tab.is_none()),
+    let views: Html = match props.views {
+        [] => view(View::Members, say("Cluster"), "view-cluster", props.tab.is_none()),
+        all => all.iter().map(|it| view(*it, it.title(), it.testid(), *it == props.view)).collect(),
     };
     let detail = |it: Tab| {
         let show = does(lab, move |lab| {
@@ -50,7 +49,7 @@ pub(crate) fn Tabs(props: &Props) -> Html {
     };
     let presents = props.presents;
     html! {
-        <div class="tab-bar" data-views={props.view.is_some().to_string()}>
+        <div class="tab-bar" data-views={(!props.views.is_empty()).to_string()}>
             <div class="tab-list" role="group" aria-label={say("Views")}>
                 <div class="view-tabs">{ views }</div>
                 <div class="detail-tabs">{ for Tab::ALL.into_iter().map(detail) }</div>

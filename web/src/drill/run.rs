@@ -37,6 +37,9 @@ impl Lab {
 
     /// Opens the panel. It does not toggle: only the panel's own button ends a drill.
     pub(crate) fn drill_open(self: &Rc<Self>) {
+        if self.refuses_when_attached() {
+            return;
+        }
         self.dispatch(Event::Show(Pane::Console));
         if self.state().drill.open {
             return;

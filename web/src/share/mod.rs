@@ -41,6 +41,7 @@ pub(crate) struct Deferrable {
     pub(crate) fetch_awaited_lesson: fn(&Rc<Lab>, Option<String>),
     pub(crate) advance_lesson: fn(&Rc<Lab>, &Heard),
     pub(crate) restore_assignment: fn(&Rc<Lab>),
+    pub(crate) draw_attached: fn(&frame::Frame, &draw::View) -> draw::Scene,
 }
 
 impl Deferrable {
@@ -53,6 +54,7 @@ impl Deferrable {
             fetch_awaited_lesson: Lab::fetch_awaited_lesson,
             advance_lesson: Lab::advance_lesson,
             restore_assignment: Lab::restore_assignment,
+            draw_attached: draw::outside::draw,
         }
     }
 }
@@ -153,6 +155,9 @@ impl Lab {
         source: Source,
         worker: Option<Worker>,
     ) -> Deferred {
+        if self.refuses_when_attached() {
+            return Deferred::rejected(crate::conductor::NOT_WHEN_ATTACHED);
+        }
         if worker.is_some() {
             self.dispatch(Event::Opening(true));
         }

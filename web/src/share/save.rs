@@ -254,7 +254,7 @@ impl Lab {
     /// Stores the active session synchronously.
     pub(crate) fn save_session(self: &Rc<Self>) {
         let state = self.state().clone();
-        if state.is_opening || state.learning.copy.is_some() {
+        if state.is_opening || state.learning.copy.is_some() || state.params.is_attached {
             return;
         }
         let is_replaying = state.seeking.is_some() || self.restoring().is_some();

@@ -43,7 +43,8 @@ impl Size {
 pub type Sizes = BTreeMap<String, Size>;
 
 /// Files fetched once the cluster is running, or on first use.
-const ON_DEMAND: [&str; 13] = [
+const ON_DEMAND: [&str; 14] = [
+    "attached.js",
     "cheats.tsv",
     "console.js",
     "console.wasm",

@@ -2,8 +2,8 @@
 
 use crate::flight::request;
 use crate::measure::Style;
-use crate::place::rounded;
-use crate::{Context, Group, Sign, fitted, group, outline, text, texts, words};
+use crate::place::{Cell, rounded};
+use crate::{Context, Group, Item, Language, Sign, fitted, group, outline, text, texts, words};
 use frame::{CallView, MemberView, MessageKind, Outcome};
 
 /// The endpoint that etcdctl uses unless told otherwise.
@@ -35,9 +35,22 @@ pub(crate) fn draw(context: &Context) -> Option<Group> {
             ));
         }
     }
-    items.push(outline("client-box", rounded(cell, 8.0)));
     let is_etcdctl = !view.kubernetes && call.is_none_or(|call| call.method != "http");
     let name = if is_etcdctl { "etcdctl" } else { "client" };
+    let title = boxed(name, call, cell, language, &mut items)
+        .unwrap_or_else(|| language.say("The client. Commands in the terminal run here").into());
+    Some(group(Sign::Client { name: host.name.clone() }, title, items))
+}
+
+/// Adds a client's box, with its name and the state of its last call. Returns that call in words.
+pub(crate) fn boxed(
+    name: &str,
+    call: Option<&CallView>,
+    cell: Cell,
+    language: &Language,
+    items: &mut Vec<Item>,
+) -> Option<String> {
+    items.push(outline("client-box", rounded(cell, 8.0)));
     let (centre, width) = (cell.centre(), cell.width - 6.0);
     items.extend(fitted("client-name", centre.x, centre.y - 3.0, width, &[name.into()]));
     let (class, variants): (_, &[&'static str]) = match call.map(|call| call.outcome) {
@@ -52,14 +65,9 @@ pub(crate) fn draw(context: &Context) -> Option<Group> {
         variants.iter().map(|v| language.fill(v, &[&method, &took])).collect();
     let state = Style::of(class).choose(width, &variants);
     items.extend(state.map(|state| text(class, centre.x, centre.y + 12.0, state)));
-    let title = match call {
-        Some(CallView { method, endpoint, reason, .. }) => {
-            let result = if reason.is_empty() { &variants[0] } else { reason };
-            language.fill("The client's last call: {0} to {1} ({2})", &[method, endpoint, result])
-        }
-        None => language.say("The client. Commands in the terminal run here").into(),
-    };
-    Some(group(Sign::Client { name: host.name.clone() }, title, items))
+    let CallView { method, endpoint, reason, .. } = call?;
+    let result = if reason.is_empty() { &variants[0] } else { reason };
+    Some(language.fill("The client's last call: {0} to {1} ({2})", &[method, endpoint, result]))
 }
 
 fn serves(member: &MemberView, endpoint: &str) -> bool {

@@ -29,21 +29,36 @@ pub(crate) const CAPTION: f64 = 19.0;
 /// The height of one line at the bottom of a machine's box.
 pub(crate) const FOOTER_LINE: f64 = 17.0;
 
+#[derive(Clone)]
 pub(crate) struct Layout {
     pub(crate) pane: Cell,
     pub(crate) size: Size,
     /// One rectangle per machine or, without machines, per region.
     pub(crate) cells: Vec<Cell>,
     pub(crate) client: Option<Cell>,
+    /// Whether the left edge is kept free for a column of clients, in place of the one client.
+    pub(crate) has_column: bool,
     /// Keyed by member name. There are few, and a map would add 6 KB of code.
     pub(crate) slots: Vec<(String, Slot)>,
 }
 
 impl Layout {
-    pub(crate) fn new(regions: &[Region], machines: &[Machine], view: &View) -> Layout {
+    pub(crate) fn new(
+        regions: &[Region],
+        machines: &[Machine],
+        view: &View,
+        has_column: bool,
+    ) -> Layout {
         let (width, height) = (view.width.max(200.0), view.height.max(60.0));
         let mut scale = 1.0 / (width / UNSCALED.0).min(height / UNSCALED.1).max(1.0);
-        let empty = |pane, size| Layout { pane, size, cells: vec![], client: None, slots: vec![] };
+        let empty = |pane, size| Layout {
+            pane,
+            size,
+            cells: vec![],
+            client: None,
+            has_column,
+            slots: vec![],
+        };
         loop {
             let pane = Cell { x: 0.0, y: 0.0, width: width * scale, height: height * scale };
             let is_tight = pane.height < 150.0 || scale > 1.3;
@@ -72,6 +87,10 @@ impl Layout {
         if self.size.is_small() { (66.0, 36.0) } else { (104.0, 44.0) }
     }
 
+    pub(crate) fn column_width(&self) -> f64 {
+        if self.size.is_small() { 104.0 } else { 132.0 }
+    }
+
     fn place_regions(&mut self, regions: &[Region], rows: bool) -> Option<()> {
         let (size, (width, height)) = (self.size, self.client_size());
         let is_low = self.pane.height < RING_HEIGHT;
@@ -80,7 +99,10 @@ impl Layout {
         let mut client = Cell { x: margin, y: free.y + size.outer() - height / 2.0, width, height };
         let is_ring = !rows && matches!(regions, [only] if only.names.len() > 2);
         let is_above = regions.len() > 1 && self.pane.width < 2.2 * self.pane.height;
-        if size.has_log && is_above {
+        if self.has_column {
+            (free.x, free.width) = (self.column_width(), free.right() - self.column_width());
+            client.x = -width;
+        } else if size.has_log && is_above {
             // Above the partition line, since the client reaches both sides.
             client = Cell { x: free.centre().x - width / 2.0, y: 4.0, width, height };
             let top = client.bottom() + 8.0;
@@ -98,7 +120,7 @@ impl Layout {
         };
         let weights: Vec<f64> = regions.iter().map(weight).collect();
         self.cells = divide(free, &weights, is_stacked, 14.0);
-        if is_above && !is_stacked {
+        if is_above && !is_stacked && !self.has_column {
             client.x = self.cells[0].right() + 7.0 - width / 2.0;
         }
         for (region, cell) in regions.iter().zip(self.cells.clone()) {
@@ -118,8 +140,9 @@ impl Layout {
         if let Some((_, first)) = self.slots.first().filter(|_| !is_above) {
             client.y = first.at.y - height / 2.0;
         }
-        let is_clear = !size.has_log || !is_ring || self.is_free(client);
-        self.client = size.has_log.then_some(client);
+        let has_client = size.has_log && !self.has_column;
+        let is_clear = !has_client || !is_ring || self.is_free(client);
+        self.client = has_client.then_some(client);
         is_clear.then_some(())
     }
 

@@ -28,6 +28,7 @@ mod measure;
 mod member;
 mod membership;
 pub mod metrics;
+pub mod outside;
 mod place;
 mod print;
 mod quorum;
@@ -194,14 +195,24 @@ struct Context<'a> {
 
 /// Draws one frame.
 pub fn draw(frame: &Frame, view: &View) -> Scene {
+    scene(frame, view, None)
+}
+
+/// Draws a column of clients: the groups behind the members, and those in front of them.
+type Column = fn(&Context) -> (Vec<Group>, Vec<Group>);
+
+/// `column` is a parameter so that its code stays out of the page's first download.
+fn scene(frame: &Frame, view: &View, column: Option<Column>) -> Scene {
     let clusters = &clusters(frame);
     let language = &view.language;
     let regions = region::regions(clusters, language);
     let machines = machines::machines(frame, clusters);
-    let layout = &layout::Layout::new(&regions, &machines, view);
+    let layout = &layout::Layout::new(&regions, &machines, view, column.is_some());
     let context = &Context { frame, view, language, clusters, layout };
     let mut groups = machines::draw(&machines, &regions, context);
     groups.extend(region::draw(&regions, &machines, context));
+    let (boxes, calls) = column.map(|column| column(context)).unwrap_or_default();
+    groups.extend(boxes);
     groups.extend(client::draw(context));
     groups.extend(frame.links.iter().filter_map(|link| link::draw(link, context)));
     groups.extend(flight::heartbeats(context));
@@ -211,6 +222,7 @@ pub fn draw(frame: &Frame, view: &View) -> Scene {
         groups.extend(cluster.members.iter().filter_map(|m| member::draw(m, cluster, context)));
     }
     groups.extend(flight::draw(context));
+    groups.extend(calls);
     Scene { width: layout.pane.width, height: layout.pane.height, groups }
 }
 

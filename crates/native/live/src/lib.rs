@@ -66,6 +66,7 @@ pub fn random_seed() -> u64 {
 /// # Errors
 /// One sentence, if an option is invalid or a port cannot be bound.
 pub fn run(options: Options, on_ready: impl FnOnce(&Ready)) -> Result<(), String> {
+    transport::os::raise_descriptor_limit();
     runtime()?.block_on(async {
         let stop = stop_signal().map_err(|error| format!("cannot handle signals: {error}"))?;
         serve(options, on_ready, stop).await

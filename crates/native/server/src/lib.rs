@@ -22,7 +22,7 @@ mod tokens;
 /// Runs `etcd` with the arguments after the program's name, and returns its exit status. After
 /// SIGTERM or SIGINT the process dies of that signal instead, as etcd does.
 pub fn run_etcd(args: &[std::ffi::OsString]) -> u8 {
-    system::raise_descriptor_limit();
+    transport::os::raise_descriptor_limit();
     if let Err(text) = failpoints::start() {
         let _ = system::Stream::Stdout.write_all(&format!("{text}\n"));
         return 1;

@@ -24,21 +24,6 @@ impl Process {
     }
 }
 
-/// Raises the soft limit of open files to the hard one, as Go's runtime does. The usual soft limit
-/// of 1,024 would otherwise limit the number of clients.
-pub(crate) fn raise_descriptor_limit() {
-    #[cfg(unix)]
-    {
-        use nix::sys::resource::{Resource::RLIMIT_NOFILE, getrlimit, setrlimit};
-        /// macOS reports no hard limit, but may refuse a soft one above this.
-        const OPEN_MAX: nix::libc::rlim_t = 10_240;
-        if let Ok((soft, hard)) = getrlimit(RLIMIT_NOFILE) {
-            let _ = setrlimit(RLIMIT_NOFILE, hard, hard)
-                .or_else(|_| setrlimit(RLIMIT_NOFILE, soft.max(OPEN_MAX), hard));
-        }
-    }
-}
-
 /// The time of a member's turns: Unix time that advances monotonically. It does not restart at
 /// zero, because request ids must not repeat after a restart.
 #[derive(Clone, Copy)]

@@ -45,6 +45,21 @@ pub fn random_u64() -> u64 {
     u64::from_le_bytes(bytes)
 }
 
+/// Raises the soft limit of open files to the hard one, as Go's runtime does. The usual soft limit
+/// of 1,024 would otherwise limit the number of clients.
+pub fn raise_descriptor_limit() {
+    #[cfg(unix)]
+    {
+        use nix::sys::resource::{Resource::RLIMIT_NOFILE, getrlimit, setrlimit};
+        /// macOS reports no hard limit, but may refuse a soft one above this.
+        const OPEN_MAX: nix::libc::rlim_t = 10_240;
+        if let Ok((soft, hard)) = getrlimit(RLIMIT_NOFILE) {
+            let _ = setrlimit(RLIMIT_NOFILE, hard, hard)
+                .or_else(|_| setrlimit(RLIMIT_NOFILE, soft.max(OPEN_MAX), hard));
+        }
+    }
+}
+
 /// An error as Go prints it: `no such file or directory`.
 pub fn go_error(error: &io::Error) -> String {
     let text = error.to_string();

@@ -1,13 +1,15 @@
 //! Names an outside client after its `User-Agent` or, if that names only a library, its program.
 
+use std::collections::{HashMap, HashSet};
 use std::net::SocketAddr;
-use std::time::Duration;
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
 
-use tokio::sync::Semaphore;
+use tokio::sync::Mutex;
 
 const NAME_CHARS_MAX: usize = 24;
 /// A client's first request waits at most this long for its program's name.
-const LOOKUP_TIMEOUT: Duration = Duration::from_secs(1);
+const LOOKUP_TIMEOUT: Duration = Duration::from_secs(2);
 /// The names that commands and the diagram already use, besides those of members.
 const RESERVED: [&str; 5] = ["client", cluster::ALL_CLIENTS, "leader", "lab", OTHERS];
 /// The name of all clients beyond the limit.
@@ -47,43 +49,63 @@ fn sanitised(text: &str) -> String {
 /// The name of the process that owns the other end of a connection. Known only on Linux, and only for
 /// processes that this user may inspect.
 pub(crate) async fn program_name(remote: SocketAddr, port: u16) -> Option<String> {
-    // One lookup at a time, so that a burst of connections leaves no queue of them behind.
-    static TURN: Semaphore = Semaphore::const_new(1);
+    // A lookup takes milliseconds, and kube-apiserver opens a hundred connections at once. So there
+    // is one lookup at a time, and its result serves all connections of that process.
+    static LAST: Mutex<Option<Owner>> = Mutex::const_new(None);
+    let ports = (remote.port(), port);
     let lookup = async {
-        let turn = TURN.acquire().await.ok()?;
-        let work = move || (owner(remote.port(), port), turn).0;
-        tokio::task::spawn_blocking(work).await.ok()?
+        let mut last = LAST.lock().await;
+        let is_known =
+            |it: &Owner| it.found.elapsed() < LOOKUP_TIMEOUT && it.ports.contains(&ports);
+        if !last.as_ref().is_some_and(is_known) {
+            // The kernel's table can skip a row if it changes while it is read.
+            let work = move || owner(ports).or_else(|| owner(ports));
+            *last = tokio::task::spawn_blocking(work).await.ok()?;
+        }
+        last.as_ref().map(|owner| sanitised(&owner.program))
     };
-    let name = tokio::time::timeout(LOOKUP_TIMEOUT, lookup).await.ok()??;
-    Some(sanitised(&name))
+    tokio::time::timeout(LOOKUP_TIMEOUT, lookup).await.ok()?
+}
+
+/// A process, and the local and remote ports of its connections.
+struct Owner {
+    program: String,
+    ports: HashSet<(u16, u16)>,
+    found: Instant,
 }
 
 /// Finds the socket's inode, then the process that has it open, as `ss -p` does.
-fn owner(from_port: u16, to_port: u16) -> Option<String> {
-    let in_table = |path| inode(&std::fs::read_to_string(path).ok()?, from_port, to_port);
-    let socket =
-        format!("socket:[{}]", in_table("/proc/net/tcp").or_else(|| in_table("/proc/net/tcp6"))?);
+fn owner(ports: (u16, u16)) -> Option<Owner> {
+    let (table, socket) = ["/proc/net/tcp", "/proc/net/tcp6"].into_iter().find_map(|path| {
+        let text = std::fs::read_to_string(path).ok()?;
+        let table: HashMap<(u16, u16), PathBuf> = text.lines().filter_map(row).collect();
+        let socket = table.get(&ports)?.clone();
+        Some((table, socket))
+    })?;
     let entries = std::fs::read_dir("/proc").ok()?.flatten();
     let mut pids: Vec<u32> =
         entries.filter_map(|it| it.file_name().to_str()?.parse().ok()).collect();
     pids.sort_unstable();
-    let has_socket = |pid: &u32| {
-        let mut open = std::fs::read_dir(format!("/proc/{pid}/fd")).into_iter().flatten().flatten();
-        open.any(|fd| std::fs::read_link(fd.path()).is_ok_and(|it| it.as_os_str() == &*socket))
-    };
     // A client is usually among the newest processes.
-    let pid = pids.into_iter().rfind(has_socket)?;
+    let (pid, open) = pids.into_iter().rev().find_map(|pid| {
+        let descriptors = std::fs::read_dir(format!("/proc/{pid}/fd")).ok()?.flatten();
+        let open: HashSet<PathBuf> =
+            descriptors.filter_map(|it| std::fs::read_link(it.path()).ok()).collect();
+        open.contains(&socket).then_some((pid, open))
+    })?;
     // Unlike `comm`, the command line is not cut off after 15 bytes.
     let command = std::fs::read(format!("/proc/{pid}/cmdline")).ok()?;
-    let program = String::from_utf8_lossy(command.split(|byte| *byte == 0).next()?);
-    program.rsplit('/').next().filter(|name| !name.is_empty()).map(String::from)
+    let path = String::from_utf8_lossy(command.split(|byte| *byte == 0).next()?);
+    let program = path.rsplit('/').next().filter(|name| !name.is_empty())?.into();
+    let own = table.into_iter().filter(|(_, socket)| open.contains(socket));
+    Some(Owner { program, ports: own.map(|(ports, _)| ports).collect(), found: Instant::now() })
 }
 
-fn inode(table: &str, from_port: u16, to_port: u16) -> Option<String> {
-    let (from, to) = (format!(":{from_port:04X}"), format!(":{to_port:04X}"));
-    table.lines().find_map(|line| {
-        let mut fields = line.split_whitespace();
-        let is_it = fields.nth(1)?.ends_with(&from) && fields.next()?.ends_with(&to);
-        fields.nth(6).filter(|inode| is_it && *inode != "0").map(String::from)
-    })
+/// The ports in a row of `/proc/net/tcp`, and the target of a descriptor's link to that socket.
+fn row(line: &str) -> Option<((u16, u16), PathBuf)> {
+    let mut fields = line.split_whitespace().skip(1);
+    let mut port = || u16::from_str_radix(fields.next()?.rsplit(':').next()?, 16).ok();
+    let ports = (port()?, port()?);
+    let inode = fields.nth(6).filter(|inode| *inode != "0")?;
+    Some((ports, format!("socket:[{inode}]").into()))
 }

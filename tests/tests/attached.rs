@@ -1,0 +1,84 @@
+//! The page that `etcd-lab up` serves, attached to a cluster behind real ports.
+
+use std::io::{Read, Write};
+use std::net::TcpStream;
+use std::sync::{Arc, mpsc};
+
+use etcd_lab_tests::browser::{Lab, TIMEOUT, dist};
+use etcd_lab_tests::person::{enter, enter_ok, leader, leader_other_than};
+use live::ctl::{Target, words};
+
+/// Runs a lab until the test program ends. Returns the first member's address and the page's URL.
+fn start(dist: std::path::PathBuf) -> (String, String) {
+    let (sender, receiver) = mpsc::channel();
+    std::thread::spawn(move || {
+        let options = live::Options {
+            session: lab::SessionOptions { profile: "3.7".into(), ..Default::default() },
+            client_port: 0,
+            page_port: Some(0),
+            pages: Some(Arc::new(site::Folder::new(dist))),
+        };
+        let on_ready = |ready: &live::Ready| {
+            let _ = sender.send((ready.endpoints[0].replace("http://", ""), ready.url.clone()));
+        };
+        live::serve_until(options, on_ready, std::future::pending()).expect("the lab starts");
+    });
+    receiver.recv().expect("the lab has started")
+}
+
+/// Sends a put through the HTTP gateway, as the client `shop`.
+fn put(address: &str) -> TcpStream {
+    // The key `/registry/pods/default/web` and the value `real`.
+    let body = r#"{"key":"L3JlZ2lzdHJ5L3BvZHMvZGVmYXVsdC93ZWI=","value":"cmVhbA=="}"#;
+    let mut stream = TcpStream::connect(address).expect("the port is open");
+    stream.set_read_timeout(Some(TIMEOUT)).expect("a timeout");
+    let head = format!("POST /v3/kv/put HTTP/1.0\r\nHost: {address}\r\nUser-Agent: shop/1");
+    write!(stream, "{head}\r\nContent-Length: {}\r\n\r\n{body}", body.len()).expect("it is sent");
+    stream
+}
+
+fn assert_succeeds(mut stream: TcpStream) {
+    let mut response = String::new();
+    stream.read_to_string(&mut response).expect("a response");
+    assert!(response.contains(" 200 OK"), "{response}");
+}
+
+#[test]
+fn the_attached_page_shows_real_clients_and_injects_faults() {
+    let Some(dist) = dist() else { return };
+    let (address, url) = start(dist);
+    let ctl =
+        |line: &str| Target::of_url(&url).unwrap().run(&words(vec![line.into()])).unwrap().unwrap();
+    let (base, fragment) = url.split_at(url.find('#').unwrap());
+    let lab = Lab::at(base);
+    lab.open(fragment);
+    let has = |css: &str, text: &str| lab.count(css) > 0 && lab.text(css).contains(text);
+    lab.until("the endpoints", || has("[data-testid=endpoints]", &address));
+
+    assert_succeeds(put(&address));
+    lab.until("the client in the diagram", || has(".picture svg", "shop"));
+    assert_eq!(enter_ok(&lab, "etcdctl get --prefix /registry --print-value-only"), "real\n");
+    assert_eq!(enter(&lab, "lab hold").0, 1);
+
+    lab.click("[data-testid=blackhole]");
+    lab.click("[data-testid=blackhole-switch][data-client=shop][data-member=m1]");
+    lab.until("the blackhole", || ctl("status").contains("shop>m1"));
+    let held = put(&address);
+    lab.until("Heal", || lab.count("[data-testid=heal-all]:enabled") == 1);
+    lab.click("[data-testid=heal-all]");
+    assert_succeeds(held);
+
+    let before = leader(&lab);
+    ctl("kill leader");
+    leader_other_than(&lab, &before);
+    lab.click("[data-testid=registry-map]");
+    lab.until("the key under /registry", || has("[data-testid=registry]", "pods"));
+    lab.assert_clean();
+
+    lab.eval(&format!("window.open('{url}')"));
+    lab.until("the notice", || lab.eval("return !!etcdlabBoot.failure") == true);
+    lab.eval("location.hash = '#token=0'");
+    lab.until("the refusal", || {
+        lab.eval("return String(globalThis.etcdlabBoot?.failure).includes('token')") == true
+    });
+}

@@ -64,7 +64,7 @@ const SIMULATED: [(&str, &str); 7] = texts([
     ),
     (
         "Sockets",
-        "There are no real sockets. Addresses such as 127.0.0.1:2379 refer to members inside the lab.",
+        "A browser tab has no real sockets, so 127.0.0.1:2379 refers to a member inside the lab. To connect your own clients, run the program etcd-lab up.",
     ),
     (
         "TLS",

@@ -26,8 +26,8 @@ pub(crate) struct Field {
 #[derive(Clone, Copy)]
 pub(crate) enum Kind {
     Bool,
-    Int32,
     Int64,
+    Uint32,
     Uint64,
     Text,
     Bytes,
@@ -155,11 +155,11 @@ impl Writer {
         };
         match field.kind {
             Kind::Bool => varint(u64::from(value.as_bool().ok_or_else(|| bad("bool"))?), out),
-            Kind::Int64 | Kind::Int32 => {
+            Kind::Int64 => {
                 let number = value.as_i64().or_else(|| text?.parse().ok());
                 varint(number.ok_or_else(|| bad("int64"))? as u64, out);
             }
-            Kind::Uint64 => {
+            Kind::Uint32 | Kind::Uint64 => {
                 let number = value.as_u64().or_else(|| text?.parse().ok());
                 varint(number.ok_or_else(|| bad("uint64"))?, out);
             }
@@ -263,7 +263,7 @@ fn read_message(message: &str, mut bytes: &[u8], out: &mut String, depth: u32) -
 fn show(field: &Field, value: u64, piece: &[u8], depth: u32) -> Option<String> {
     Some(match field.kind {
         Kind::Bool => (value != 0).to_string(),
-        Kind::Int32 => (value as i32).to_string(),
+        Kind::Uint32 => (value as u32).to_string(),
         Kind::Int64 => format!("\"{}\"", value as i64),
         Kind::Uint64 => format!("\"{value}\""),
         Kind::Text => Value::from(String::from_utf8_lossy(piece)).to_string(),
@@ -287,7 +287,7 @@ mod tests {
     use prost::Message as _;
 
     use super::*;
-    use crate::etcdserverpb::{PutRequest, RangeRequest, TxnRequest};
+    use crate::etcdserverpb::{HashKvResponse, PutRequest, RangeRequest, TxnRequest};
 
     #[test]
     fn json_round_trips_through_protobuf() {
@@ -300,6 +300,13 @@ mod tests {
         let back = from_bytes("etcdserverpb.RangeRequest", &bytes);
         let expected = r#"{"key":"Zm9v","limit":"5","sort_order":"DESCEND","keys_only":true}"#;
         assert_eq!(back.as_deref(), Some(expected));
+    }
+
+    #[test]
+    fn a_hash_is_an_unsigned_number() {
+        let bytes = HashKvResponse { hash: u32::MAX, ..Default::default() }.encode_to_vec();
+        let json = from_bytes("etcdserverpb.HashKVResponse", &bytes);
+        assert_eq!(json.as_deref(), Some(r#"{"hash":4294967295}"#));
     }
 
     #[test]

@@ -148,7 +148,7 @@ fn fields(files: &[prost_types::FileDescriptorProto]) -> Result<String> {
                     Type::Bool => "Kind::Bool".into(),
                     Type::Int64 | Type::Sint64 | Type::Sfixed64 => "Kind::Int64".into(),
                     Type::Uint64 | Type::Fixed64 => "Kind::Uint64".into(),
-                    Type::Int32 | Type::Sint32 | Type::Uint32 => "Kind::Int32".into(),
+                    Type::Uint32 => "Kind::Uint32".into(),
                     Type::String => "Kind::Text".into(),
                     Type::Bytes => "Kind::Bytes".into(),
                     Type::Enum => format!("Kind::Enum(\"{}\")", short(field.type_name())),

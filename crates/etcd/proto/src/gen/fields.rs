@@ -154,13 +154,13 @@ pub(crate) const MESSAGES: &[Message] = &[
     ] },
     Message { name: "etcdserverpb.HashKVResponse", fields: &[
         Field { name: "header", number: 1, is_repeated: false, kind: Kind::Message("etcdserverpb.ResponseHeader") },
-        Field { name: "hash", number: 2, is_repeated: false, kind: Kind::Int32 },
+        Field { name: "hash", number: 2, is_repeated: false, kind: Kind::Uint32 },
         Field { name: "compact_revision", number: 3, is_repeated: false, kind: Kind::Int64 },
         Field { name: "hash_revision", number: 4, is_repeated: false, kind: Kind::Int64 },
     ] },
     Message { name: "etcdserverpb.HashResponse", fields: &[
         Field { name: "header", number: 1, is_repeated: false, kind: Kind::Message("etcdserverpb.ResponseHeader") },
-        Field { name: "hash", number: 2, is_repeated: false, kind: Kind::Int32 },
+        Field { name: "hash", number: 2, is_repeated: false, kind: Kind::Uint32 },
     ] },
     Message { name: "etcdserverpb.SnapshotRequest", fields: &[
     ] },

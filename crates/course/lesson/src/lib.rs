@@ -47,7 +47,7 @@ pub const FIRST_LANGUAGE: &str = "en";
 pub const WORDS_MAX: usize = 120;
 
 /// An error in a source file.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 pub struct Problem {
     /// As in [`Files`].
     pub file: String,

@@ -123,6 +123,13 @@ pub(crate) fn finish_line() -> Result<()> {
     }
 }
 
+/// Runs `work` while the progress bar's thread can neither draw nor hold a lock.
+#[cfg(unix)]
+pub(crate) fn with_progress_paused<T>(work: impl FnOnce() -> T) -> T {
+    let _screen = screen();
+    work()
+}
+
 /// A progress bar on standard error, shown until this value is dropped. Only one may exist at a
 /// time. It shows nothing if standard error is not a terminal.
 pub(crate) struct Progress {

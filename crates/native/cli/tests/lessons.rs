@@ -2,74 +2,41 @@
 //! with its file and line and exits with status 1.
 
 use std::path::{Path, PathBuf};
-use std::process::Command;
+
+use crate::support::{etcd_lab, run};
 
 /// Exit status and standard output of checking a directory.
 fn check(dir: &Path, words: &[&str]) -> (i32, String) {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_etcd-lab"));
-    command.args(["lessons", "check"]).args(words).arg(dir);
-    let output = command.output().expect("the program starts");
-    let text = String::from_utf8_lossy(&output.stdout).into_owned();
-    (output.status.code().unwrap_or(-1), text)
+    let (code, text, _) = run(etcd_lab(&["lessons", "check"]).args(words).arg(dir));
+    (code, text)
+}
+
+/// Like [`check`], and asserts that replaying each attempt, as on Windows, gives the same result.
+fn check_both_ways(dir: &Path, words: &[&str]) -> (i32, String) {
+    let (code, text, _) =
+        run(etcd_lab(&["lessons", "check"]).args(words).arg(dir).env("ETCD_LAB_NO_FORK", "1"));
+    let forked = check(dir, words);
+    assert_eq!(forked, (code, text));
+    forked
 }
 
 fn lessons() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(3).expect("the root").join("lessons")
 }
 
-/// One in this many Kubernetes lessons is proved in every run.
-const KUBERNETES_SHARE: usize = 4;
-/// A lesson counts as changed if it differs from this revision.
-const CHANGED_SINCE: &str = "HEAD~20";
-
-/// The lessons that are left to `cargo xtask soak lessons`.
-///
-/// A Kubernetes lesson builds a cluster for each of its solutions and takes as long as all others
-/// together. It is proved here if it belongs to the fixed share, or if it or a scene has changed.
-fn left_to_soak() -> Vec<String> {
-    let mut git = Command::new("git");
-    git.args(["diff", "--name-only", "--relative", CHANGED_SINCE, "--", "."])
-        .current_dir(lessons());
-    let Some(diff) = git.output().ok().filter(|diff| diff.status.success()) else {
-        return Vec::new();
-    };
-    let changed = String::from_utf8_lossy(&diff.stdout);
-    let has_changed = |dir: &str| changed.lines().any(|path| path.starts_with(&format!("{dir}/")));
-    let read = |path: String| std::fs::read_to_string(lessons().join(path)).ok();
-    let has_kubernetes = |id: &String| {
-        let manifest = read(format!("{id}/lesson.toml"))?;
-        let scene = manifest.lines().find_map(|line| line.strip_prefix("scene = "))?;
-        Some(
-            read(format!("scenes/{}.toml", scene.split('"').nth(1)?))?
-                .contains("kubernetes = true"),
-        )
-    };
-    let entries = std::fs::read_dir(lessons()).expect("the lessons");
-    let mut ids: Vec<String> =
-        entries.filter_map(|entry| entry.ok()?.file_name().into_string().ok()).collect();
-    ids.retain(|id| has_kubernetes(id) == Some(true));
-    ids.sort();
-    let others = ids.chunks(KUBERNETES_SHARE).flat_map(|chunk| &chunk[1..]);
-    others.filter(|id| !has_changed(id) && !has_changed("scenes")).cloned().collect()
+#[test]
+fn the_lessons_and_scenes_hold() {
+    let (code, text) = check(&lessons(), &["--skip", "incidents,exams"]);
+    assert_eq!(code, 0, "{text}");
+    let dirs = std::fs::read_dir(lessons()).unwrap().map(|entry| entry.unwrap().path());
+    let count = dirs.filter(|dir| dir.join("lesson.toml").is_file()).count();
+    assert_eq!(text.matches(" right and ").count(), count, "{text}");
 }
 
 #[test]
-fn the_lessons_and_scenes_hold() {
-    let skipped = left_to_soak();
-    let (code, text) =
-        check(&lessons(), &["--skip", &format!("{},incidents,exams", skipped.join(","))]);
+fn forking_and_replaying_give_the_same_report() {
+    let (code, text) = check_both_ways(&lessons(), &["--lesson", "v1"]);
     assert_eq!(code, 0, "{text}");
-    let count = |end: &str| text.lines().filter(|line| line.contains(end)).count();
-    let skipped_lessons =
-        text.lines().filter(|line| line.ends_with(" skipped") && !line.contains('/'));
-    assert_eq!(skipped_lessons.count(), skipped.len(), "{text}");
-    assert!(count(" right and ") >= 20, "too few lessons were run:\n{text}");
-    if !skipped.is_empty() {
-        test_support::skip(format_args!(
-            "`cargo xtask soak lessons` proves {}",
-            skipped.join(", ")
-        ));
-    }
 }
 
 /// `cargo xtask soak lessons` runs all ways on all seeds.
@@ -206,7 +173,7 @@ impl TestLesson {
         ] {
             std::fs::write(dir.join(path), [0xff, 0xfe]).expect("a file");
         }
-        let (code, output) = check(&dir, &[]);
+        let (code, output) = check_both_ways(&dir, &[]);
         std::fs::remove_dir_all(&dir).expect("the directory can be removed");
         (code, output.replace(&format!("{}/", dir.display()), ""))
     }

@@ -2,6 +2,7 @@
 //! its solutions, and must not pass with a wrong answer or with no input at all.
 
 mod attempt;
+mod fork;
 mod prove;
 
 use std::ops::RangeInclusive;

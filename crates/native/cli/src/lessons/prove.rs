@@ -1,8 +1,8 @@
 //! Runs each step of a lesson with its solution and with the `right` and `wrong` ways (alternative
 //! answers) of its manifest.
 //!
-//! Every attempt gets a new session. Sessions are deterministic, so replaying the solutions of the
-//! earlier steps recreates the state in which a step begins.
+//! One session plays the lesson's solutions. Every other attempt runs on a [fork](super::fork) of it.
+//! Without `fork`, replaying the earlier solutions in a new session recreates the same state.
 
 use std::cell::Cell;
 
@@ -11,6 +11,7 @@ use lab::{InProcess, Lab, Micros};
 use lesson::{Compiled, Problem, Ways};
 use practice::{Condition, Guidance};
 
+use super::fork;
 use crate::session::{LEADER_TIMEOUT_US, PUBLISH_US, SECOND_US};
 use crate::start_script;
 
@@ -46,9 +47,11 @@ pub(crate) fn prove(
     only: Option<&str>,
     depth: Depth,
 ) -> Result<(Report, Vec<Problem>), String> {
-    let mut prover = Prover::new(compiled)?;
+    let prover = Prover::new(compiled)?;
     let lesson = prover.lesson;
     let mut report = Report::default();
+    let mut problems = Vec::new();
+    let mut session = None;
     for (at, step) in lesson.steps.iter().enumerate() {
         if only.is_some_and(|only| only != step.id) {
             continue;
@@ -60,13 +63,17 @@ pub(crate) fn prove(
             report.wrong += compiled.ways[at].wrong.len();
             report.shown += compiled.ways[at].shown.len();
         }
-        match prover.step(at, depth) {
-            Ok(end_us) => report.virtual_us = end_us,
-            Err(text) => {
-                prover.add_problem(at, &text);
-                // Later steps would begin in an undefined state.
-                break;
-            }
+        let begun = session.take().map_or_else(|| prover.session(at), Ok);
+        let checked = begun.map_err(|text| prover.problem(at, &text)).and_then(|begun| {
+            let session = session.insert(begun);
+            problems.extend(prover.step(session, at, depth)?);
+            report.virtual_us = session.lab().now();
+            Ok(())
+        });
+        if let Err(problem) = checked {
+            problems.push(problem);
+            // Later steps would begin in an undefined state.
+            break;
         }
     }
     if report.steps == 0 {
@@ -82,7 +89,7 @@ pub(crate) fn prove(
         report.warning =
             Some(Problem { file: compiled.manifest.clone(), line: compiled.start_line, text });
     }
-    Ok((report, prover.problems))
+    Ok((report, problems))
 }
 
 /// A session in which the step has just begun.
@@ -99,7 +106,6 @@ struct Prover<'p> {
     ways: &'p [Ways],
     guidance: &'p [Guidance],
     has_start_failed: Cell<bool>,
-    problems: Vec<Problem>,
 }
 
 /// The result of one attempt at a step.
@@ -132,75 +138,108 @@ impl Prover<'_> {
         let first = compiled.lessons.first().zip(compiled.guidance.first());
         let (lesson, guidance) = first.ok_or("the lesson has no text")?;
         let (manifest, ways) = (&compiled.manifest, &compiled.ways);
-        Ok(Prover {
-            lesson,
-            manifest,
-            ways,
-            guidance,
-            has_start_failed: Cell::new(false),
-            problems: Vec::new(),
+        Ok(Prover { lesson, manifest, ways, guidance, has_start_failed: Cell::new(false) })
+    }
+
+    /// Checks one step and leaves it solved in the session. An error means that the later steps
+    /// cannot be checked.
+    fn step(
+        &self,
+        session: &mut InProcess,
+        at: usize,
+        depth: Depth,
+    ) -> Result<Vec<Problem>, Problem> {
+        let problem = |text: String| self.problem(at, &text);
+        let mut problems = Vec::new();
+        if depth == Depth::AllWays {
+            let mut idle =
+                self.on_copy(session, at, |it| self.check_idle(it, at).err().map(problem));
+            idle.pop().map_or(Ok(()), Err)?;
+            problems = self.check_ways(session, at);
+        }
+        let outcome =
+            self.attempt(session, at, &self.lesson.steps[at].solution).map_err(problem)?;
+        if !outcome.passed {
+            return Err(problem(format!(
+                "the solution does not pass: {}",
+                reasons(&outcome.judged)
+            )));
+        }
+        if let Err(text) = self.check_no_condition(at, &outcome) {
+            problems.insert(0, problem(format!("{text} the solution")));
+        }
+        if depth == Depth::AllWays && !self.ways[at].shown.is_empty() {
+            problems.extend(self.on_copy(session, at + 1, |it| self.check_examples(it, at)));
+        }
+        Ok(problems)
+    }
+
+    /// Runs a check on a copy of a session in which the first `solved` steps are solved.
+    fn on_copy<P: IntoIterator<Item = Problem>>(
+        &self,
+        session: &mut InProcess,
+        solved: usize,
+        check: impl Fn(&mut InProcess) -> P,
+    ) -> Vec<Problem> {
+        let check = |session: &mut InProcess| check(session).into_iter().collect();
+        fork::in_child(|| check(session)).unwrap_or_else(|| {
+            check(&mut self.session(solved).expect("the same inputs have succeeded before"))
         })
     }
 
-    /// Checks one step and returns the virtual time at which its solution ends. An error means that
-    /// the later steps cannot be checked.
-    fn step(&mut self, at: usize, depth: Depth) -> Result<Micros, String> {
-        let (lesson, ways) = (self.lesson, &self.ways[at]);
-        let step = &lesson.steps[at];
-        if depth == Depth::AllWays {
-            let (_, idle) = self.attempt(at, &[])?;
-            if idle.passed && !ways.waits {
-                return Err("the step passes before anything is done".into());
-            }
-            if let Some(shown) = self.guidance[at].conditions.iter().find(|it| idle.has_shown(it)) {
-                return Err(format!("{} holds before anything is done", shown.name));
-            }
-        }
-        let (mut session, outcome) = self.attempt(at, &step.solution)?;
-        if !outcome.passed {
-            return Err(format!("the solution does not pass: {}", reasons(&outcome.judged)));
-        }
-        if let Err(text) = self.check_no_condition(at, &outcome) {
-            self.add_problem(at, &format!("{text} the solution"));
-        }
-        let end_us = session.lab().now();
-        if depth == Depth::SolutionOnly {
-            return Ok(end_us);
-        }
+    /// Checks the right ways, the wrong ways, and the ways that trigger hints and dead ends.
+    fn check_ways(&self, session: &mut InProcess, at: usize) -> Vec<Problem> {
+        let ways = &self.ways[at];
+        let at_line = |line, text| Problem { file: self.manifest.into(), line, text };
+        let mut problems = Vec::new();
         for way in &ways.right {
-            if let Err(text) = self.check_right_way(at, way) {
-                self.add_problem(at, &text);
-            }
+            problems.extend(self.on_copy(session, at, |copy| {
+                Some(self.problem(at, &self.check_right_way(copy, at, way).err()?))
+            }));
         }
         for way in &ways.wrong {
-            let text = match self.attempt(at, &way.lines) {
-                Ok((_, outcome)) if outcome.passed => {
-                    format!("a wrong way passes: {}", one_line(&way.lines))
-                }
-                Ok((_, outcome)) => {
-                    let got = reasons(&outcome.judged);
-                    if got.contains(&way.reason) {
-                        continue;
-                    }
-                    let way_text = one_line(&way.lines);
-                    format!("a wrong way fails with {got:?}, expected {:?}: {way_text}", way.reason)
-                }
-                Err(text) => format!("a wrong way: {text}"),
-            };
-            self.problems.push(Problem { file: self.manifest.into(), line: way.line, text });
+            problems.extend(self.on_copy(session, at, |copy| {
+                let text = self.check_wrong_way(copy, at, &way.lines, &way.reason).err()?;
+                Some(at_line(way.line, text))
+            }));
         }
         for (condition, trigger) in self.guidance[at].conditions.iter().zip(&ways.triggers) {
-            if let Err(text) = self.check_trigger(at, condition, &trigger.lines) {
-                let text = format!("{}: {text}", condition.name);
-                self.problems.push(Problem {
-                    file: self.manifest.into(),
-                    line: trigger.line,
-                    text,
-                });
-            }
+            problems.extend(self.on_copy(session, at, |copy| {
+                let text = self.check_trigger(copy, at, condition, &trigger.lines).err()?;
+                Some(at_line(trigger.line, format!("{}: {text}", condition.name)))
+            }));
         }
-        self.check_examples(at, &mut session);
-        Ok(end_us)
+        problems
+    }
+
+    /// Checks that waiting neither passes the step nor triggers a condition.
+    fn check_idle(&self, session: &mut InProcess, at: usize) -> Result<(), String> {
+        let idle = self.attempt(session, at, &[])?;
+        if idle.passed && !self.ways[at].waits {
+            return Err("the step passes before anything is done".into());
+        }
+        let shown = self.guidance[at].conditions.iter().find(|it| idle.has_shown(it));
+        shown.map_or(Ok(()), |it| Err(format!("{} holds before anything is done", it.name)))
+    }
+
+    /// Checks that a wrong way fails for its reason.
+    fn check_wrong_way(
+        &self,
+        session: &mut InProcess,
+        at: usize,
+        way: &[String],
+        reason: &str,
+    ) -> Result<(), String> {
+        let outcome =
+            self.attempt(session, at, way).map_err(|text| format!("a wrong way: {text}"))?;
+        let got = reasons(&outcome.judged);
+        if outcome.passed {
+            Err(format!("a wrong way passes: {}", one_line(way)))
+        } else if got.contains(reason) {
+            Ok(())
+        } else {
+            Err(format!("a wrong way fails with {got:?}, expected {reason:?}: {}", one_line(way)))
+        }
     }
 
     /// Checks that no condition holds after a correct attempt. A hint may hold on the way there,
@@ -219,19 +258,19 @@ impl Prover<'_> {
     /// Checks that a condition holds after its way, and that a dead end really stops the solution.
     fn check_trigger(
         &self,
+        session: &mut InProcess,
         at: usize,
         condition: &Condition,
         way: &[String],
     ) -> Result<(), String> {
-        let (mut session, outcome) = self.attempt(at, way)?;
+        let outcome = self.attempt(session, at, way)?;
         if outcome.passed {
             return Err(format!("its way passes the step: {}", one_line(way)));
         } else if !condition.holds(&outcome.judged.saves) {
             return Err(format!("the check does not hold after its way: {}", one_line(way)));
         }
         let (solution, settle_s) = (&self.lesson.steps[at].solution, self.ways[at].settle_s);
-        if condition.is_dead_end && run(&mut session, solution, settle_s).is_ok_and(|it| it.passed)
-        {
+        if condition.is_dead_end && run(session, solution, settle_s).is_ok_and(|it| it.passed) {
             return Err("the solution still passes after its way, so make it a hint".into());
         }
         Ok(())
@@ -239,9 +278,9 @@ impl Prover<'_> {
 
     /// Runs the example blocks of the step's text after the solution, and checks that the next step
     /// still passes.
-    fn check_examples(&mut self, at: usize, session: &mut InProcess) {
-        let ways = &self.ways[at];
-        for shown in &ways.shown {
+    fn check_examples(&self, session: &mut InProcess, at: usize) -> Vec<Problem> {
+        let mut problems = Vec::new();
+        for shown in &self.ways[at].shown {
             let text = match enter(session, &shown.lines) {
                 Ok(0) if shown.fails => {
                     "these commands succeed, but the block is marked `run fails`".into()
@@ -252,27 +291,31 @@ impl Prover<'_> {
                 Err(text) => text,
             };
             let (file, line) = (shown.file.clone(), shown.line);
-            self.problems.push(Problem { file, line, text });
+            problems.push(Problem { file, line, text });
         }
-        if !ways.shown.is_empty()
-            && let Err(text) = self.check_next_step(at, session)
-        {
-            self.add_problem(at, &format!("after the examples in its text, {text}"));
+        if let Err(text) = self.check_next_step(at, session) {
+            problems.push(self.problem(at, &format!("after the examples in its text, {text}")));
         }
+        problems
     }
 
     /// Checks that a right way passes, and that the next step passes after it.
-    fn check_right_way(&self, at: usize, way: &[String]) -> Result<(), String> {
+    fn check_right_way(
+        &self,
+        session: &mut InProcess,
+        at: usize,
+        way: &[String],
+    ) -> Result<(), String> {
         let name = one_line(way);
-        let (mut session, outcome) =
-            self.attempt(at, way).map_err(|text| format!("a right way fails: {text}"))?;
+        let outcome =
+            self.attempt(session, at, way).map_err(|text| format!("a right way fails: {text}"))?;
         if !outcome.passed {
             let reasons = reasons(&outcome.judged);
             return Err(format!("a right way does not pass: {name}: {reasons}"));
         }
         self.check_no_condition(at, &outcome)
             .map_err(|text| format!("{text} the right way {name}"))?;
-        let next = self.check_next_step(at, &mut session);
+        let next = self.check_next_step(at, session);
         next.map_err(|text| format!("after the right way {name}, {text}"))
     }
 
@@ -294,16 +337,20 @@ impl Prover<'_> {
         Err(format!("step {} cannot be done: {why}", next.id))
     }
 
-    /// Enters `lines` as an answer to step `at`, in a new session.
-    fn attempt(&self, at: usize, lines: &[String]) -> Result<(InProcess, Outcome), String> {
-        let mut session = self.session(at)?;
-        let judged = begin(&mut session, &self.lesson.steps[at])?;
+    /// Begins step `at` and enters `lines` as an answer.
+    fn attempt(
+        &self,
+        session: &mut InProcess,
+        at: usize,
+        lines: &[String],
+    ) -> Result<Outcome, String> {
+        let judged = begin(session, &self.lesson.steps[at])?;
         if judged.passes() && !lines.is_empty() {
             return Err("the step passes before anything is done".into());
         }
-        let mut outcome = run(&mut session, lines, self.ways[at].settle_s)?;
+        let mut outcome = run(session, lines, self.ways[at].settle_s)?;
         outcome.while_open.insert(0, judged);
-        Ok((session, outcome))
+        Ok(outcome)
     }
 
     /// Creates a session that is ready for the start script.
@@ -330,11 +377,11 @@ impl Prover<'_> {
         Ok(session)
     }
 
-    fn add_problem(&mut self, at: usize, text: &str) {
+    fn problem(&self, at: usize, text: &str) -> Problem {
         let step = &self.lesson.steps[at].id;
         let line = self.ways[at].line;
         let text = format!("step {step}: {text}");
-        self.problems.push(Problem { file: self.manifest.into(), line, text });
+        Problem { file: self.manifest.into(), line, text }
     }
 }
 

@@ -1,0 +1,52 @@
+//! Runs a closure in a copy of this process, so that its changes to a session are thrown away.
+//!
+//! A session holds futures and cannot be cloned. It does no I/O and has no threads, so `fork` copies
+//! it faithfully.
+
+use lesson::Problem;
+
+/// Set this to replay instead, as on systems without `fork`.
+#[cfg(unix)]
+const REPLAY_VARIABLE: &str = "ETCD_LAB_NO_FORK";
+
+/// Returns the problems that `check` finds in a child process.
+///
+/// `None` means that there was no child or that it died. The caller then runs the check itself, which
+/// also reports a panic in the usual way.
+#[cfg(unix)]
+pub(super) fn in_child(check: impl FnOnce() -> Vec<Problem>) -> Option<Vec<Problem>> {
+    use std::io::{Read, Write};
+    use std::panic::{AssertUnwindSafe, catch_unwind};
+
+    use nix::sys::wait::waitpid;
+    use nix::unistd::{ForkResult, fork};
+
+    if std::env::var_os(REPLAY_VARIABLE).is_some() {
+        return None;
+    }
+    let (mut reader, mut writer) = std::io::pipe().ok()?;
+    // SAFETY: the only other thread draws the progress bar. It is kept waiting, so the child inherits
+    // no lock that is held.
+    match crate::output::with_progress_paused(|| unsafe { fork() }).ok()? {
+        ForkResult::Child => {
+            drop(reader);
+            if let Ok(problems) = catch_unwind(AssertUnwindSafe(check)) {
+                let _ = writer.write_all(&frame::encode(&problems));
+            }
+            // SAFETY: ends the child without running the parent's destructors and exit handlers.
+            unsafe { nix::libc::_exit(0) }
+        }
+        ForkResult::Parent { child } => {
+            drop(writer);
+            let mut bytes = Vec::new();
+            let read = reader.read_to_end(&mut bytes);
+            let _ = waitpid(child, None);
+            read.ok().and_then(|_| frame::decode(&bytes).ok())
+        }
+    }
+}
+
+#[cfg(not(unix))]
+pub(super) fn in_child(_: impl FnOnce() -> Vec<Problem>) -> Option<Vec<Problem>> {
+    None
+}

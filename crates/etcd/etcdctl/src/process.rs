@@ -7,7 +7,7 @@ use crate::cobra::{self, Command, Path};
 use crate::commands::{self, Run};
 use crate::exit::Exit;
 use crate::help;
-use crate::system::System;
+use crate::system::{LocalFuture, System};
 use crate::tree::ROOT;
 use crate::tree_utl;
 use crate::v2;
@@ -46,7 +46,14 @@ impl Invocation<'_> {
 /// Runs `etcdctl ARGS...` to its end and returns its exit status: 0, 1 (server error, timeout,
 /// usage), 2 (no connection), 3 (bad input), 4 (no such format or value), 5 (a watch that ended),
 /// 128 (wrong arguments), or that of the program that `lock` ran.
-pub async fn run(system: &dyn System, args: &[String]) -> i32 {
+///
+/// The future is boxed here, so that the callers' crates do not compile the commands again.
+#[inline(never)]
+pub fn run<'a>(system: &'a dyn System, args: &'a [String]) -> LocalFuture<'a, i32> {
+    Box::pin(run_etcdctl(system, args))
+}
+
+async fn run_etcdctl(system: &dyn System, args: &[String]) -> i32 {
     // v2 is the default up to 3.3. In 3.6 it is removed and `ETCDCTL_API` is an unrecognised
     // variable.
     let (profile, wanted) = (system.profile(), api_version(system));
@@ -67,8 +74,9 @@ pub async fn run(system: &dyn System, args: &[String]) -> i32 {
 
 /// Runs `etcdutl ARGS...`, which works on files and came with 3.5, to its end; statuses are those of
 /// [`run`].
-pub async fn run_etcdutl(system: &dyn System, args: &[String]) -> i32 {
-    run_tool(system, &tree_utl::ROOT, args).await
+#[inline(never)]
+pub fn run_etcdutl<'a>(system: &'a dyn System, args: &'a [String]) -> LocalFuture<'a, i32> {
+    Box::pin(run_tool(system, &tree_utl::ROOT, args))
 }
 
 async fn run_tool(system: &dyn System, root: &'static Command, args: &[String]) -> i32 {

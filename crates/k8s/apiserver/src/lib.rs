@@ -77,6 +77,7 @@ pub fn ask(kernel: &dyn Kernel, question: KubeAsk) -> KubeTold {
 }
 
 /// Looks up one of this crate's programs by name.
+#[inline(never)]
 pub fn find(name: &str) -> Option<Program> {
     match name {
         "auger" => Some(|process| Box::pin(auger::auger(process))),

@@ -47,6 +47,7 @@ mod tokens;
 use posix::Program;
 
 /// Looks up one of this crate's programs by name.
+#[inline(never)]
 pub fn find(name: &str) -> Option<Program> {
     match name {
         "kube-controller-manager" => Some(|process| Box::pin(manager::run(process))),

@@ -53,6 +53,7 @@ use context::Context;
 use failure::{Failure, Outcome};
 
 /// The program of that name, if it is one of this crate's.
+#[inline(never)]
 pub fn find(name: &str) -> Option<Program> {
     (name == "kubeadm").then_some(|process| Box::pin(kubeadm(process)))
 }

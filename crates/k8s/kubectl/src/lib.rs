@@ -41,6 +41,7 @@ use context::Context;
 use failure::{Failure, Outcome};
 
 /// Looks up a program of this crate by name.
+#[inline(never)]
 pub fn find(name: &str) -> Option<Program> {
     (name == "kubectl").then_some(|process| Box::pin(kubectl(process)))
 }

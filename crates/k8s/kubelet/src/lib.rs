@@ -37,6 +37,7 @@ pub use package::FILES;
 pub use report::{StaticPod, kubelets, static_pod};
 
 /// Looks up one of this crate's programs by name.
+#[inline(never)]
 pub fn find(name: &str) -> Option<Program> {
     match name {
         "containerd" => Some(|process| Box::pin(containerd::run(process))),

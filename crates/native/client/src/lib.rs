@@ -26,7 +26,7 @@ use system::Process;
 
 /// Runs `etcdctl` with the arguments after the program's name, and returns its exit status.
 pub fn run_etcdctl(args: &[OsString]) -> u8 {
-    run("etcdctl", args, |system, args| Box::pin(etcdctl::run(system, args)))
+    run("etcdctl", args, |system, args| etcdctl::run(system, args))
 }
 
 /// The same for `etcdutl`.

@@ -23,6 +23,7 @@ pub use dial::{DialError, Peer};
 pub use openssl::DEFAULT_CONFIG;
 
 /// Looks up this crate's programs by name.
+#[inline(never)]
 pub fn find(name: &str) -> Option<Program> {
     match name {
         "openssl" => Some(|process| Box::pin(openssl::openssl(process))),

@@ -17,6 +17,10 @@ use crate::signals::{Proc, Watch};
 use crate::user::User;
 
 /// A program: an async function from a process to its exit status.
+///
+/// A future's code is compiled in every crate that boxes or polls it. A function that returns a
+/// program is therefore `#[inline(never)]`, and a table of programs is a `static`. Otherwise their
+/// callers' crates would compile the programs again.
 pub type Program = fn(Process) -> LocalFuture<'static, ToolResult>;
 
 /// An exit status, or an early end.

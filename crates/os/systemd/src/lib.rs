@@ -32,6 +32,7 @@ pub use init::Init;
 const PIPE_BYTES: usize = 64 << 10;
 
 /// Looks up this crate's programs by name.
+#[inline(never)]
 pub fn find(name: &str) -> Option<Program> {
     Some(match name {
         "apt" | "apt-get" => |process| Box::pin(apt::apt(process)),

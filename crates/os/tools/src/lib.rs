@@ -65,7 +65,7 @@ macro_rules! tool {
 pub(crate) use tool;
 
 /// etcd's programs, and `lab`.
-const TOOLS: &[Tool] = &[
+static TOOLS: &[Tool] = &[
     // Their flags are Go's, with a table for each release.
     tool!(["etcd"], etcd::etcd, own & []),
     tool!(["etcdctl"], etcdctl::etcdctl, own & []),
@@ -80,6 +80,7 @@ pub fn all() -> impl Iterator<Item = &'static Tool> {
 }
 
 /// The program of that name on a machine with this release of etcd.
+#[inline(never)]
 pub fn find(name: &str, profile: Profile) -> Option<Program> {
     // etcdutl was added in 3.5.
     let is_there = name != "etcdutl" || profile >= Profile::V3_5;

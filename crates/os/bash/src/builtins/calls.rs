@@ -65,12 +65,16 @@ impl Shell {
         2
     }
 
-    pub async fn run_list(&mut self, list: &List, io: &Io) -> Run {
-        self.check_depth(io).await?;
-        self.depth += 1;
-        let run = self.list(list, io).await;
-        self.depth -= 1;
-        run
+    /// The future is boxed here, so that the callers' crates do not compile the interpreter again.
+    #[inline(never)]
+    pub fn run_list<'a>(&'a mut self, list: &'a List, io: &'a Io) -> posix::LocalFuture<'a, Run> {
+        Box::pin(async move {
+            self.check_depth(io).await?;
+            self.depth += 1;
+            let run = self.list(list, io).await;
+            self.depth -= 1;
+            run
+        })
     }
 }
 

@@ -129,7 +129,7 @@ const MAPFILE: Options = Options::new(&[
 .in_front();
 
 /// All of bash 5.2.
-pub(crate) const BUILTINS: &[Builtin] = &[
+pub(crate) static BUILTINS: &[Builtin] = &[
     builtin!(".", "filename [arguments]", NONE, calls::source),
     builtin!(":", "", None, basic::nothing),
     builtin!("[", "[ arg... ]", None, test::test),

@@ -21,7 +21,7 @@ mod truncate;
 
 use crate::{Tool, tool};
 
-pub(crate) const TOOLS: &[Tool] = &[
+pub(crate) static TOOLS: &[Tool] = &[
     tool!(["basename"], basename::basename, basename::BASENAME),
     tool!(["chgrp"], chown::chown, chown::CHOWN),
     tool!(["chmod"], chmod::chmod, chmod::CHMOD),

@@ -13,7 +13,7 @@ mod wget;
 
 use crate::{Tool, tool};
 
-pub(crate) const TOOLS: &[Tool] = &[
+pub(crate) static TOOLS: &[Tool] = &[
     // A long name's value is always the next word, and each option acts as it is read.
     tool!(["curl"], curl::curl, own & []),
     tool!(["getent"], getent::getent, getent::GETENT),

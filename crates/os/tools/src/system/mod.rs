@@ -21,7 +21,7 @@ mod which;
 
 use crate::{Tool, tool};
 
-pub(crate) const TOOLS: &[Tool] = &[
+pub(crate) static TOOLS: &[Tool] = &[
     tool!(["adduser", "addgroup"], accounts::edit_accounts, accounts::ADDUSER),
     tool!(["arch"], uname::uname, uname::ARCH),
     tool!(["clear"], hostname::hostname, hostname::CLEAR),

@@ -42,7 +42,7 @@ mod yq;
 
 use crate::{Tool, tool};
 
-pub(crate) const TOOLS: &[Tool] = &[
+pub(crate) static TOOLS: &[Tool] = &[
     tool!(["awk", "mawk", "gawk"], awk::awk, awk::AWK),
     tool!(["base64"], base64::base64, base64::BASE64),
     tool!(["cat"], cat::cat, cat::CAT),

@@ -145,12 +145,14 @@ fn injected_faults_are_caught() {
         (Planted::NoHealing, &["liveness"]),
     ];
     for (planted, expected) in plants {
-        let runs = seeds(1..=12, 20 * SECOND_US).into_iter();
-        let runs = runs.map(|options| SimOptions { planted: Some(planted), ..options });
-        let reports = simulate_all(runs.collect());
-        let fired = failures_by_checker(&reports);
-        let failed = reports.iter().filter(|report| !report.failures.is_empty()).count();
-        println!("{planted:?}: {failed} of 12 seeds failed: {fired:?}");
+        let mut fired = BTreeMap::new();
+        for options in seeds(1..=12, 20 * SECOND_US) {
+            let report = simulate(SimOptions { planted: Some(planted), ..options });
+            fired.extend(failures_by_checker(&[report]));
+            if expected.iter().all(|name| fired.contains_key(*name)) {
+                break;
+            }
+        }
         for name in expected {
             assert!(fired.contains_key(*name), "{planted:?}: '{name}' found nothing: {fired:?}");
         }

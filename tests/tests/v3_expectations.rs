@@ -186,9 +186,11 @@ impl Play {
             let (_, out) = self.exec(&line);
             return if out.contains(text) { Ok(()) } else { Err(format!("{line}: {out}")) };
         }
-        if step.get("http_get").is_some() {
-            test_support::skip("HTTP steps are not run; crate `member` tests /health");
-            return Ok(());
+        if let Some(path) = step["http_get"].as_str() {
+            let (_, body) = self.exec(&format!("curl -s http://127.0.0.1:2379{path}"));
+            // The table is from 3.4. Later releases add a reason to the object.
+            let start = step["expect"].as_str().expect("a body").trim_end_matches('}');
+            return if body.starts_with(start) { Ok(()) } else { Err(format!("{path}: {body}")) };
         }
         if let Some(file) = step["corrupt_file"].as_str() {
             let line = format!("head -c 512 /dev/zero > z; tail -c +513 {file} >> z; mv z {file}");

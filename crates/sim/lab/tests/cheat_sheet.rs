@@ -25,11 +25,8 @@ const WAITING: [&str; 11] = [
     "etcd --data-dir v2-backup --force-new-cluster --listen-client-urls http://127.0.0.1:52379 --advertise-client-urls http://127.0.0.1:52379 --listen-peer-urls http://127.0.0.1:52380",
 ];
 
-/// Commands that cannot be run here yet, each with its reason.
-const SKIPPED: [(&str, &str); 2] = [
-    ("etcdctl txn -i", "programs read no terminal yet"),
-    ("etcdctl check perf --load=s", "check is not in the lab yet"),
-];
+/// A command that asks questions, and the answers.
+const INTERACTIVE: (&str, &str) = ("etcdctl txn -i", r"\nput a 1\n\n\n");
 
 /// A session whose members have been connected for long enough to change the membership.
 fn session() -> InProcess {
@@ -50,6 +47,9 @@ fn commands(column: usize) -> Vec<&'static str> {
 
 /// Runs a command and describes its failure, if any.
 fn failure(session: &mut InProcess, command: &str) -> Option<String> {
+    if command == INTERACTIVE.0 {
+        return failure(session, &format!("printf '{}' | {command}", INTERACTIVE.1));
+    }
     if WAITING.contains(&command) {
         let until = session.lab().now() + WAIT_US;
         let ended = session.exec(command, until);
@@ -77,10 +77,6 @@ fn run_column(column: usize, preparation: &[&str]) {
     let mut failures = Vec::new();
     let mut count = 0;
     for command in commands(column) {
-        if let Some((_, reason)) = SKIPPED.iter().find(|(skipped, _)| *skipped == command) {
-            test_support::skip(format_args!("`{command}` is not run: {reason}"));
-            continue;
-        }
         count += 1;
         if let Some(text) = failure(&mut session, command) {
             failures.push(format!("$ {command}\n{text}"));
@@ -103,10 +99,9 @@ fn every_command_of_v3_succeeds() {
 }
 
 #[test]
-fn skipped_and_blocking_commands_are_in_the_sheet() {
+fn interactive_and_blocking_commands_are_in_the_sheet() {
     let all: Vec<&str> = [commands(0), commands(1)].concat();
-    let named = SKIPPED.iter().map(|(command, _)| command).chain(&WAITING);
-    for command in named {
+    for command in WAITING.iter().chain([&INTERACTIVE.0]) {
         assert!(all.contains(command), "{command} is not in the sheet");
     }
 }

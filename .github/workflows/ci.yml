@@ -4,6 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_call:
 
 permissions:
   contents: read
@@ -29,4 +30,24 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 22
+      - name: Keep the compiled third-party crates
+        uses: actions/cache@v4
+        with:
+          path: ~/.cache/etcd-lab
+          key: dependencies-${{ hashFiles('Cargo.lock', '**/Cargo.toml', '.github/workflows/ci.yml') }}
+          restore-keys: dependencies-
       - run: .ci/run
+
+  other-systems:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - name: Install the oldest supported Rust
+        run: rustup default 1.92
+      - run: cargo check --locked --package etcd-lab --package xtask
+      - run: cargo test --locked --package transport file_lock

@@ -2,9 +2,10 @@
 name: Pages
 
 on:
-  push:
+  workflow_run:
+    workflows: [CI]
+    types: [completed]
     branches: [main]
-  workflow_dispatch:
 
 permissions:
   contents: read
@@ -15,10 +16,14 @@ concurrency:
 
 jobs:
   build:
+    # A pull request from a fork can also have a branch named main.
+    if: github.event.workflow_run.conclusion == 'success' && github.event.workflow_run.event == 'push'
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
+        with:
+          ref: ${{ github.event.workflow_run.head_sha }}
       # The same version as in ci.yml. The size budgets depend on the compiler.
       - name: Install Rust
         run: |

@@ -1,9 +1,8 @@
 //! The fixture of every end-to-end test: a real browser on the built page.
 //!
-//! [`Lab::start`] serves the page on a free port and opens a headless Chromium with a fresh profile
-//! through chromedriver. The methods block, and panic on failure. Dropping a [`Lab`] kills the
-//! processes it started, by process id. Only one browser runs at a time, even across test binaries,
-//! so that tests do not compete for the CPU.
+//! [`Lab::start`] serves the page on a free port and opens a tab with no stored data in a headless
+//! Chromium. The methods block, and panic on failure. Only one tab is open at a time, even across
+//! test programs, so that tests do not compete for the CPU.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -15,7 +14,8 @@ use site::Server;
 use xtask::check::DIST_VARIABLE;
 use xtask::suite::STOP_VARIABLE;
 
-use crate::driver::{Bounds, Driver, Motion, capabilities, geckodriver};
+use crate::driver::{Bounds, Motion, geckodriver};
+use crate::tab::Tab;
 use crate::webdriver::Session;
 pub use crate::webdriver::{Key, TypingData};
 
@@ -89,10 +89,8 @@ impl Looks {
 
 /// A browser, the page's server, and the resources that are released with them.
 pub struct Lab {
-    web: Session,
-    driver: Driver,
+    tab: Tab,
     page: Page,
-    profile: PathBuf,
     _turn: Turn,
 }
 
@@ -146,15 +144,23 @@ impl Lab {
 
     fn launch(page: impl FnOnce() -> Page, motion: Motion, bounds: Bounds) -> Lab {
         let turn = Turn::take();
-        let page = page();
-        let profile = fresh_profile();
-        let driver = Driver::start(&profile);
-        let web = Session::start(&driver.url(), &capabilities(motion, bounds));
-        let lab = Lab { web: web.expect("a browser session"), driver, page, profile, _turn: turn };
+        let lab = Lab { tab: Tab::open(motion, bounds), page: page(), _turn: turn };
         let timeouts =
             json!({"script": SCRIPT_TIMEOUT.as_millis(), "pageLoad": TIMEOUT.as_millis()});
-        or_fail(lab.web.post("/timeouts", timeouts), "set timeouts");
+        or_fail(lab.web().post("/timeouts", timeouts), "set timeouts");
         lab
+    }
+
+    fn web(&self) -> &Session {
+        &self.tab.browser.web
+    }
+
+    /// Lets the page download files, into this directory.
+    pub fn download_to(&self, dir: &Path) {
+        let context = self.tab.context_id();
+        let behaviour =
+            json!({"behavior": "allow", "downloadPath": dir, "browserContextId": context});
+        self.cdp("Browser.setDownloadBehavior", behaviour);
     }
 
     /// The address of the page, with a trailing slash.
@@ -167,8 +173,7 @@ impl Lab {
 
     /// The id of the browser's root process.
     pub fn process_id(&self) -> Option<u64> {
-        let id = |name: &str| self.web.capabilities[name].as_u64();
-        id("goog:processID").or_else(|| id("moz:processID"))
+        self.tab.browser.process_id()
     }
 
     /// Names of the files that the browser has requested from the server, in order.
@@ -199,14 +204,14 @@ impl Lab {
     /// Opens the page without waiting for a cluster.
     pub fn goto(&self, query: &str) {
         or_fail(
-            self.web.post("/url", json!({"url": format!("{}{query}", self.url())})),
+            self.web().post("/url", json!({"url": format!("{}{query}", self.url())})),
             "open the page",
         );
     }
 
     /// Directs all further commands to the frame with this index.
     pub fn enter_frame(&self, index: u16) {
-        or_fail(self.web.post("/frame", json!({"id": index})), "enter a frame");
+        or_fail(self.web().post("/frame", json!({"id": index})), "enter a frame");
     }
 
     /// Runs a console line on the visible host through the page API. Returns the exit code and
@@ -259,7 +264,7 @@ impl Lab {
 
     /// Runs statements in the page; `return` gives the value.
     pub fn eval(&self, script: &str) -> Value {
-        or_fail(self.web.post("/execute/sync", json!({"script": script, "args": []})), script)
+        or_fail(self.web().post("/execute/sync", json!({"script": script, "args": []})), script)
     }
 
     /// Awaits an expression in the page, with `args`; panics when it rejects or takes too long.
@@ -281,7 +286,7 @@ impl Lab {
             TIMEOUT.as_millis()
         );
         let answer = or_fail(
-            self.web.post("/execute/async", json!({"script": script, "args": args})),
+            self.web().post("/execute/async", json!({"script": script, "args": args})),
             expression,
         );
         match answer["error"].as_str() {
@@ -292,39 +297,52 @@ impl Lab {
 
     /// Sends key presses to the focused element. [`Key`]s can be appended with `+`.
     pub fn type_keys(&self, keys: impl Into<TypingData>) {
-        or_fail(self.web.press(None, &keys.into()), "type");
+        or_fail(self.web().press(None, &keys.into()), "type");
+    }
+
+    /// Types a line and Enter into a text field. Every key press costs a frame, so only the first and
+    /// last characters are pressed. The others arrive at once, as from an input method.
+    pub fn type_line(&self, line: &str) {
+        let is_plain = line.bytes().all(|byte| byte == b' ' || byte.is_ascii_graphic());
+        if !is_plain || line.len() < 8 || geckodriver().is_some() {
+            return self.type_keys(line + Key::Enter);
+        }
+        let last = line.len() - 1;
+        self.type_keys(&line[..1]);
+        self.cdp("Input.insertText", json!({"text": line[1..last]}));
+        self.type_keys(&line[last..] + Key::Enter);
     }
 
     /// Presses a key while a modifier is held down.
     pub fn chord(&self, modifier: Key, key: &str) {
-        or_fail(self.web.press(Some(modifier), &key.into()), "type a chord");
+        or_fail(self.web().press(Some(modifier), &key.into()), "type a chord");
     }
 
     /// Clicks the first element that the CSS selector finds.
     pub fn click(&self, css: &str) {
         // geckodriver refuses to click an SVG group, so press the mouse button on its centre.
         self.on_element(css, |element| match geckodriver() {
-            Some(_) => self.web.click_centre(element),
-            None => self.web.post(&format!("{element}/click"), json!({})),
+            Some(_) => self.web().click_centre(element),
+            None => self.web().post(&format!("{element}/click"), json!({})),
         });
     }
 
     /// Replaces the text of a field with WebDriver's commands "clear" and "send keys".
     pub fn clear_and_type(&self, css: &str, text: &str) {
         let element = self.element(css);
-        or_fail(self.web.post(&format!("{element}/clear"), json!({})), css);
-        or_fail(self.web.post(&format!("{element}/value"), json!({"text": text})), css);
+        or_fail(self.web().post(&format!("{element}/clear"), json!({})), css);
+        or_fail(self.web().post(&format!("{element}/value"), json!({"text": text})), css);
     }
 
     /// The visible text of the first element that the CSS selector finds.
     pub fn text(&self, css: &str) -> String {
-        let text = self.on_element(css, |element| self.web.get(&format!("{element}/text")));
+        let text = self.on_element(css, |element| self.web().get(&format!("{element}/text")));
         text.as_str().expect("a string").to_owned()
     }
 
     /// An attribute of the first element that the CSS selector finds.
     pub fn attribute(&self, css: &str, name: &str) -> Option<String> {
-        let get = |element: &str| self.web.get(&format!("{element}/attribute/{name}"));
+        let get = |element: &str| self.web().get(&format!("{element}/attribute/{name}"));
         self.on_element(css, get).as_str().map(str::to_owned)
     }
 
@@ -344,14 +362,14 @@ impl Lab {
     /// Calls a Chrome DevTools Protocol method.
     pub fn cdp(&self, method: &str, parameters: Value) -> Value {
         or_fail(
-            self.web.post("/goog/cdp/execute", json!({"cmd": method, "params": parameters})),
+            self.web().post("/goog/cdp/execute", json!({"cmd": method, "params": parameters})),
             method,
         )
     }
 
     /// Writes a PNG of the viewport.
     pub fn screenshot(&self, path: &Path) {
-        let base64 = or_fail(self.web.get("/screenshot"), "screenshot");
+        let base64 = or_fail(self.web().get("/screenshot"), "screenshot");
         let png = base64.as_str().and_then(proto::base64::decode_padded);
         fs::write(path, png.expect("a PNG in base64")).expect("a writable path");
     }
@@ -362,7 +380,8 @@ impl Lab {
         if geckodriver().is_some() {
             return Vec::new();
         }
-        let entries = or_fail(self.web.post("/se/log", json!({"type": "browser"})), "browser log");
+        let entries =
+            or_fail(self.web().post("/se/log", json!({"type": "browser"})), "browser log");
         let line = |entry: &Value| {
             [&entry["level"], &entry["message"]]
                 .map(|field| field.as_str().expect("a string"))
@@ -407,34 +426,17 @@ impl Lab {
     }
 
     fn element(&self, css: &str) -> String {
+        if let Ok(element) = self.web().find(css) {
+            return element;
+        }
         // An element opened by an earlier click may take a moment to appear.
         self.until(&format!("`{css}`"), || self.count(css) > 0);
-        or_fail(self.web.find(css), css)
+        or_fail(self.web().find(css), css)
     }
 }
 
 fn or_fail<T>(result: Result<T, String>, action: &str) -> T {
     result.unwrap_or_else(|error| panic!("the browser failed at `{action}`: {error}"))
-}
-
-impl Drop for Lab {
-    fn drop(&mut self) {
-        if let (Err(_), Some(pid)) = (self.web.quit(), self.process_id()) {
-            self.driver.kill(pid);
-        }
-        let _ = fs::remove_dir_all(&self.profile);
-    }
-}
-
-fn fresh_profile() -> PathBuf {
-    use std::sync::atomic::{AtomicU32, Ordering};
-    static NEXT: AtomicU32 = AtomicU32::new(0);
-    let number = NEXT.fetch_add(1, Ordering::Relaxed);
-    let name = format!("etcd-lab-profile-{}-{number}", std::process::id());
-    let path = std::env::temp_dir().join(name);
-    let _ = fs::remove_dir_all(&path);
-    fs::create_dir_all(&path).expect("a folder for the profile");
-    path
 }
 
 /// Delays a promise's result until the page has drawn it. The page API resolves first and draws with

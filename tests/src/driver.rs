@@ -143,6 +143,9 @@ pub(crate) fn capabilities(motion: Motion, bounds: Bounds) -> Value {
     }
     if motion == Motion::Reduced {
         args.push("--force-prefers-reduced-motion".into());
+        // A test's tab closes before optimised code pays off, except for the hottest functions.
+        // Benchmarks do not use this mode.
+        args.push("--js-flags=--wasm-tiering-budget=1000000000".into());
     }
     args.push("--window-size=1366,768".into());
     json!({

@@ -9,4 +9,5 @@ pub mod part;
 pub mod person;
 pub mod plan;
 pub mod recordings;
+mod tab;
 mod webdriver;

@@ -3,7 +3,7 @@
 
 use serde_json::{Value, json};
 
-use crate::browser::{Key, Lab, TypingData};
+use crate::browser::{Key, Lab};
 
 /// Maximum number of Tab presses between two controls.
 const TABS_MAX: usize = 120;
@@ -66,7 +66,7 @@ pub fn focus_console(lab: &Lab) {
 pub fn enter(lab: &Lab, line: &str) -> (i64, String) {
     focus_console(lab);
     let before = blocks(lab).len();
-    lab.type_keys(TypingData::from(line) + Key::Enter);
+    lab.type_line(line);
     answer(lab, before, line)
 }
 

@@ -18,7 +18,7 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(180);
 
 /// A browser session. Errors are the driver's messages.
 pub(crate) struct Session {
-    agent: Agent,
+    pub(crate) agent: Agent,
     url: String,
     /// The capabilities that the driver granted.
     pub(crate) capabilities: Value,

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use etcd_lab_tests::browser::{Key, Lab, TypingData};
-use etcd_lab_tests::person::{answer, blocks, enter, enter_ok, has_focus, leader, tab_to};
+use etcd_lab_tests::person::{self, answer, blocks, enter, enter_ok, has_focus, leader, tab_to};
 use serde_json::json;
 
 const INPUT: &str = "[data-testid=console-input]";
@@ -358,4 +358,17 @@ fn beside_a_kubernetes_lesson_the_terminal_has_100_columns_and_20_lines() {
     lab.type_keys(TypingData::from("k ge") + Key::Tab);
     lab.until("a completed verb", || typed(&lab) == "k get ");
     lab.assert_clean();
+}
+
+/// Most tests insert the middle of a line at once, so they would miss a shortcut that takes a key.
+#[test]
+fn every_printable_key_reaches_the_line() {
+    let Some(lab) = Lab::start() else { return };
+    lab.open("?lesson=v1");
+    lab.until("the goals", || lab.count("[data-testid=lesson-goals] li") > 0);
+    person::focus_console(&lab);
+    let line: String = ": #".chars().chain(' '..='~').collect();
+    let before = person::blocks(&lab).len();
+    lab.type_keys(line.as_str() + Key::Enter);
+    assert_eq!(person::answer(&lab, before, &line), (0, String::new()));
 }

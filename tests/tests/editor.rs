@@ -1,7 +1,7 @@
 //! Browser tests of `vi` and `nano`. The `editor` crate tests their keys; these tests cover the
 //! browser's input, the files on the machine, and the interface for programs.
 
-use etcd_lab_tests::browser::{Key, Lab, TypingData};
+use etcd_lab_tests::browser::{Key, Lab};
 use etcd_lab_tests::person::{enter_ok, focus_console, has_focus, leader};
 use serde_json::{Value, json};
 
@@ -12,7 +12,7 @@ const SAVE: &str = "[data-testid=editor-save]";
 /// Types a command that opens the editor.
 fn open(lab: &Lab, line: &str) {
     focus_console(lab);
-    lab.type_keys(TypingData::from(line) + Key::Enter);
+    lab.type_line(line);
     lab.until("the editor", || lab.count(OPEN) == 1 && has_focus(lab, TEXT));
 }
 

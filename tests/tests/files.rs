@@ -35,7 +35,7 @@ fn files_are_dropped_chosen_downloaded_and_replayed() {
     lab.open("");
     leader(&lab);
     lab.until(INPUT, || lab.count(INPUT) == 1);
-    lab.cdp("Browser.setDownloadBehavior", json!({"behavior": "allow", "downloadPath": saved}));
+    lab.download_to(&saved);
     lab.exec_api("cd /tmp");
 
     let (terminal, files) = ("[data-testid=terminal]", json!([large, saved, file]));

@@ -1,5 +1,5 @@
-//! Tests that the `cargo install` binary and the npm package run outside a checkout. `cargo xtask
-//! soak install` installs both and passes their paths in environment variables.
+//! Tests that the result of `cargo install` and each package run outside a checkout. `cargo xtask
+//! soak install` installs them into one directory.
 
 use std::io::{BufRead, BufReader};
 use std::net::TcpListener;
@@ -10,15 +10,41 @@ use std::process::{Child, Command, Stdio};
 use etcd_lab_tests::browser::Lab;
 use etcd_lab_tests::person::{enter, enter_ok, leader};
 
-/// The path in this environment variable. If it is unset, the test is reported as skipped.
-fn installed(variable: &str) -> Option<PathBuf> {
-    let program = std::env::var_os(variable).map(PathBuf::from);
-    if program.is_none() {
-        test_support::skip(format_args!(
-            "{variable} names no installed program (cargo xtask soak install does)"
-        ));
+const VARIABLE: &str = "ETCD_LAB_INSTALLED";
+
+/// One installation of `etcd-lab`.
+struct Installed {
+    dir: PathBuf,
+    /// The program's path in `dir`, or `None` to run it with npx.
+    program: Option<&'static str>,
+}
+
+impl Installed {
+    /// Outside the soak test, reports the test as skipped.
+    fn find(name: &str, program: Option<&'static str>) -> Option<Installed> {
+        let Some(root) = std::env::var_os(VARIABLE) else {
+            test_support::skip("nothing is installed (cargo xtask soak install does that)");
+            return None;
+        };
+        Some(Installed { dir: PathBuf::from(root).join(name), program })
     }
-    program
+
+    fn command(&self, words: &[&str]) -> Command {
+        let mut command = Command::new(self.program.map_or("npx".into(), |it| self.dir.join(it)));
+        if self.program.is_none() {
+            // Without `--`, npm would interpret the options itself.
+            command.args(["--no", "--", "etcd-lab"]);
+        }
+        command.args(words).current_dir(&self.dir).env("ETCD_LAB_STATE_DIR", &self.dir);
+        command
+    }
+
+    /// The exit status, and standard output followed by standard error.
+    fn run(&self, words: &[&str]) -> (i32, String) {
+        let output = self.command(words).output().expect("it starts");
+        let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+        (output.status.code().expect("an exit status"), text)
+    }
 }
 
 /// A process that serves the page. Dropping it kills the whole process group, because npx starts
@@ -37,8 +63,8 @@ impl Serving {
         let output = BufReader::new(child.stdout.take().expect("piped"));
         let (mut lines, mut url) = (Vec::new(), None);
         for line in output.lines().map_while(Result::ok) {
-            let address =
-                line.strip_prefix("The lab runs at ").and_then(|rest| rest.split(' ').next());
+            let rest = line.strip_prefix("The lab runs at ").or(line.strip_prefix("Page:"));
+            let address = rest.and_then(|rest| rest.split_whitespace().next());
             url = address.map(str::to_owned);
             lines.push(line);
             if url.is_some() {
@@ -67,41 +93,72 @@ fn a_cluster_runs_at(url: &str) {
     lab.click("[data-testid=honest-button]");
     let version = format!("etcd-lab {}", env!("CARGO_PKG_VERSION"));
     lab.until("the version", || lab.text("[data-testid=version]") == version);
+    lab.open("?scene=kubeadm");
+    let (_, nodes) = lab.exec_api("kubectl get nodes");
+    assert_eq!(nodes.matches(" Ready ").count(), 3, "{nodes}");
     lab.assert_clean();
 }
 
 /// Checks the program's `--version`, and that a cluster runs in the page it serves.
-fn serves(mut program: Command, mut serve: Command) {
-    let version = program.arg("--version").output().expect("it runs").stdout;
-    let version = String::from_utf8_lossy(&version).trim().to_owned();
-    assert_eq!(version, format!("etcd-lab {}", env!("CARGO_PKG_VERSION")));
+fn serves(installed: &Installed) {
+    let version = format!("etcd-lab {}\n", env!("CARGO_PKG_VERSION"));
+    assert_eq!(installed.run(&["--version"]), (0, version));
+    assert_eq!(installed.run(&["serve", "--port", "x"]).0, 2);
 
     // When the requested port is taken, the server uses the next free one and prints it.
     let holder = TcpListener::bind(("127.0.0.1", 0)).expect("a free port");
     let port = holder.local_addr().expect("an address").port().to_string();
+    let mut serve = installed.command(&["serve"]);
+    if installed.program.is_none() {
+        // In this form, npm turns the options into environment variables.
+        serve = Command::new("npx");
+        serve.args(["--no", "etcd-lab"]).current_dir(&installed.dir);
+    }
     let serving = Serving::start(serve.args(["--port", &port, "--no-open"]));
     assert!(serving.lines[0].starts_with(&format!("Port {port} ")), "{:?}", serving.lines);
     a_cluster_runs_at(&serving.url);
 }
 
-#[test]
-fn the_program_that_cargo_installed_serves_a_cluster() {
-    let Some(program) = installed("ETCD_LAB_INSTALLED") else { return };
-    let bad = Command::new(&program).args(["serve", "--port", "x"]).output().expect("it runs");
-    assert_eq!(bad.status.code(), Some(2));
-    let mut serve = Command::new(&program);
-    serve.arg("serve");
-    serves(Command::new(&program), serve);
+fn runs_sh_up_and_the_page(name: &str, program: Option<&'static str>) {
+    let Some(installed) = Installed::find(name, program) else { return };
+    serves(&installed);
+    assert_eq!(installed.run(&["sh", "-c", "etcdctl put a 'b c'; exit 7"]), (7, "OK\n".into()));
+
+    let up = Serving::start(&mut installed.command(&["up", "--client-port=0", "--port=0"]));
+    let endpoints = up.lines.iter().find_map(|line| line.strip_prefix("Endpoints: "));
+    let put = ["etcdctl", "--endpoints", endpoints.expect("endpoints"), "put", "from", "outside"];
+    assert_eq!(installed.run(&put), (0, "OK\n".into()));
+    assert_eq!(installed.run(&["ctl", "status"]).0, 0);
+    let (base, fragment) = up.url.split_at(up.url.find('#').expect("a token"));
+    let lab = Lab::at(base);
+    lab.open(fragment);
+    assert_eq!(enter_ok(&lab, "etcdctl get from"), "from\noutside\n");
 }
 
 #[test]
-fn the_npm_package_serves_a_cluster() {
-    let Some(folder) = installed("ETCD_LAB_NPM") else { return };
-    let npx = |words: &[&str]| {
-        let mut command = Command::new("npx");
-        command.args(words).current_dir(&folder);
-        command
-    };
-    // Without `--`, npm would interpret `--version` itself.
-    serves(npx(&["--no", "--", "etcd-lab"]), npx(&["--no", "etcd-lab"]));
+fn the_program_that_cargo_installed_runs() {
+    runs_sh_up_and_the_page("cargo", Some("bin/etcd-lab"));
+}
+
+#[test]
+fn the_archive_runs() {
+    runs_sh_up_and_the_page("archive", Some("etcd-lab"));
+}
+
+#[test]
+fn the_wheel_runs() {
+    runs_sh_up_and_the_page("wheel", Some("bin/etcd-lab"));
+}
+
+#[test]
+fn the_npm_packages_run() {
+    runs_sh_up_and_the_page("npm", None);
+}
+
+#[test]
+fn the_npm_package_without_a_program_serves_the_page() {
+    let Some(installed) = Installed::find("npm-page", None) else { return };
+    serves(&installed);
+    let (status, text) = installed.run(&["up"]);
+    assert!(status == 2 && text.contains("need the package etcd-lab-"), "{text}");
 }

@@ -19,18 +19,20 @@ const INPUT: &str = "[data-testid=console-input]";
 const GOALS: &str = "[data-testid=lesson-goals] li";
 const NEXT: &str = "[data-testid=lesson-next]";
 
-pub(crate) fn course() -> lesson::Course {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../lessons");
-    let texts = xtask::workspace::texts_below(&root).expect("the lessons are there");
-    let course = lesson::compile(&texts);
-    assert!(course.problems.is_empty(), "{:?}", course.problems);
-    course
+pub(crate) fn course() -> &'static lesson::Course {
+    static COURSE: std::sync::OnceLock<lesson::Course> = std::sync::OnceLock::new();
+    COURSE.get_or_init(|| {
+        let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../lessons");
+        let texts = xtask::workspace::texts_below(&root).expect("the lessons are there");
+        let course = lesson::compile(&texts);
+        assert!(course.problems.is_empty(), "{:?}", course.problems);
+        course
+    })
 }
 
 /// All lessons in English, as the page gets them.
 fn lessons() -> Vec<Lesson> {
-    let lessons =
-        course().lessons.into_iter().filter_map(|compiled| compiled.lessons.into_iter().next());
+    let lessons = course().lessons.iter().filter_map(|compiled| compiled.lessons.first().cloned());
     lessons.collect()
 }
 
@@ -66,7 +68,7 @@ pub(crate) fn type_lines(lab: &Lab, lines: &[String]) {
         };
         match key {
             Some(key) => lab.chord(Key::Control, key),
-            None => lab.type_keys(TypingData::from(line.as_str()) + Key::Enter),
+            None => lab.type_line(line),
         }
         if lines.get(at + 1).is_some_and(|next| next == CTRL_C || next == CTRL_D) {
             std::thread::sleep(Duration::from_millis(300));

@@ -10,6 +10,10 @@ mod transfers;
 mod v2_expectations;
 mod v3_expectations;
 
+/// As in `etcd-lab`.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 #[test]
 fn a_rust_program_written_against_6282570_still_compiles_and_runs() {
     program_6282570::main();

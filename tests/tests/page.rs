@@ -72,6 +72,31 @@ fn the_wasm_modules_import_no_source_of_randomness() {
     }
 }
 
+#[test]
+fn only_the_kubernetes_module_contains_kubernetes() {
+    let Some(dist) = dist() else { return };
+    let has_controllers = |name| {
+        let wasm = fs::read(dist.join(module(&dist, name))).unwrap();
+        String::from_utf8_lossy(&wasm).contains("ScalingReplicaSet")
+    };
+    assert_eq!(["console-", "kube-"].map(has_controllers), [false, true]);
+}
+
+#[test]
+fn a_test_sees_nothing_of_the_previous_one_in_the_same_browser() {
+    let Some(dist) = dist() else { return };
+    let server = Server::ephemeral(dist).unwrap();
+    let browsers = [(); 2].map(|()| {
+        let lab = Lab::at(&server.url());
+        lab.open("");
+        assert_eq!(lab.eval("return localStorage.getItem('mark')"), json!(null));
+        lab.assert_clean();
+        lab.eval("localStorage.setItem('mark', 1); console.error('mark')");
+        lab.process_id().expect("a process")
+    });
+    assert_eq!(browsers[0], browsers[1]);
+}
+
 /// The hashed file name of a wasm module in the build.
 fn module(dist: &Path, name: &str) -> String {
     let names = fs::read_dir(dist).expect("a folder").map(|entry| entry.expect("one").file_name());
@@ -214,9 +239,7 @@ fn the_page_runs_on_a_host_that_does_not_know_the_type_of_wasm() {
 fn the_second_module_loads_with_the_cluster_and_is_retried_on_failure() {
     let Some(dist) = dist() else { return };
     let page = Lacking::of(&dist, "later-");
-    if !page.names.iter().any(|name| name.ends_with(".wasm")) {
-        return test_support::skip("only the page of visitors has a second module");
-    }
+    assert!(page.names.iter().any(|name| name.ends_with(".wasm")), "{:?}", page.names);
     let lab = Lab::on(page.dir.clone());
     lab.open("");
     leader(&lab);

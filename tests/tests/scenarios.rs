@@ -37,7 +37,7 @@ fn an_incident_is_resolved_and_its_debrief_survives_a_reload() {
     incidents.sort_by_key(|incident| incident.scenario.id != "quota");
     for incident in incidents.into_iter().step_by(one_of(100)) {
         let id = &incident.scenario.id;
-        let lesson = variant(&course, &format!("incidents/{id}"));
+        let lesson = variant(course, &format!("incidents/{id}"));
         lab.open(&format!("?incident={id}&seed={SEED}"));
         until_shown(&lab, "[data-testid=lesson-goals] [data-met=false]");
         assert_eq!(lab.text("[data-testid=incident-alert]"), lesson.steps[0].title);
@@ -82,7 +82,7 @@ fn an_exam_keeps_each_task_and_explains_the_missed_checks() {
         lab.click("[data-testid=exam-start]");
         let (mut expected, mut solved, mut missed) = (0, Vec::new(), Vec::new());
         for (at, task) in exam.tasks.iter().enumerate() {
-            let lesson = variant(&course, &format!("exams/{}/{}", exam.id, task.scenario.id));
+            let lesson = variant(course, &format!("exams/{}/{}", exam.id, task.scenario.id));
             if lesson.options.kubernetes && !solves_all {
                 missed.push((at, lesson));
                 continue;

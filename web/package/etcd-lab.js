@@ -1,9 +1,13 @@
 #!/usr/bin/env node
-// `npx etcd-lab`: serves the page of this package on loopback and opens the browser.
+// `npx etcd-lab`: runs the program of this platform's package. Without one, it serves the page of this
+// package on loopback and opens the browser.
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
+import { createRequire } from 'node:module';
+import { constants } from 'node:os';
+import { isatty } from 'node:tty';
 import { fileURLToPath } from 'node:url';
 
 const USAGE = `usage: etcd-lab [serve] [--port N] [--no-open]
@@ -11,6 +15,7 @@ const USAGE = `usage: etcd-lab [serve] [--port N] [--no-open]
 Serves a whole etcd cluster in a browser tab, from this machine and to nobody else.
 `;
 const VERSION = '0.0.0';
+const PROGRAM_PACKAGE = `etcd-lab-${process.platform}-${process.arch}`;
 const DEFAULT_PORT = 8080;
 // How many further ports are tried if one is taken.
 const PORTS_TRIED = 50;
@@ -66,7 +71,7 @@ function readOptions(words) {
         fail(`--port takes a number from 0 to 65535, not '${value}'`);
       }
     } else {
-      fail(`unknown argument '${words[at]}'\n\n${USAGE}`);
+      fail(`unknown argument '${words[at]}'\n\n${USAGE}Other commands need the package ${PROGRAM_PACKAGE}, which is not installed.`);
     }
   }
   return options;
@@ -119,6 +124,35 @@ function open(url) {
   // Windows' explorer exits with 1 on success.
   child.on('exit', (status) => status && process.platform !== 'win32' && missing());
 }
+
+/** @returns {string | undefined} */
+function findProgram() {
+  const suffix = process.platform === 'win32' ? '.exe' : '';
+  try {
+    return createRequire(import.meta.url).resolve(`${PROGRAM_PACKAGE}/etcd-lab${suffix}`);
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * @param {string} program
+ * @returns {Promise<number>} The exit status, as a shell reports it.
+ */
+function runProgram(program) {
+  const [first = 'serve'] = process.argv.slice(2);
+  // A number is what npm leaves of `--port N`.
+  const serves = /^(serve$|--(?!help$|version$)|[0-9])/.test(first);
+  const child = spawn(program, serves ? ['serve', ...typedWords()] : process.argv.slice(2), { stdio: 'inherit' });
+  for (const signal of ['SIGTERM', 'SIGHUP']) process.on(signal, () => child.kill(signal));
+  // A terminal sends Ctrl-C to the program too.
+  process.on('SIGINT', () => isatty(0) || child.kill('SIGINT'));
+  child.on('error', (error) => fail(`cannot start ${program}: ${error.message}`));
+  return new Promise((resolve) => child.on('exit', (status, signal) => resolve(status ?? 128 + constants.signals[signal])));
+}
+
+const program = findProgram();
+if (program) process.exit(await runProgram(program));
 
 const options = readOptions(typedWords());
 let html;

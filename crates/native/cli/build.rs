@@ -11,6 +11,9 @@ use std::process::Command;
 /// Overrides whether the page is embedded.
 const VARIABLE: &str = "ETCD_LAB_PAGE";
 
+/// The path of a page that `cargo xtask package` has already built and packed.
+const PACKED_VARIABLE: &str = "ETCD_LAB_PACKED_PAGE";
+
 /// Set by `.cargo/config.toml`, which cargo reads in a checkout but not during an installation.
 ///
 /// With a shared `CARGO_TARGET_DIR`, both builds use the same output directory, and cargo assumes
@@ -46,6 +49,14 @@ fn main() {
     }
     embed_scenes_and_fixtures(&root.join("lessons"), &out).expect("the lessons can be read");
     let page = out.join("page.packed");
+    println!("cargo::rerun-if-env-changed={PACKED_VARIABLE}");
+    if let Some(packed) = std::env::var_os(PACKED_VARIABLE) {
+        println!("cargo::rerun-if-changed={}", packed.display());
+        if let Err(error) = std::fs::copy(&packed, &page) {
+            println!("cargo::error={PACKED_VARIABLE}: {}: {error}", packed.display());
+        }
+        return;
+    }
     let wanted = match std::env::var(VARIABLE) {
         Ok(value) => !["", "0"].contains(&value.as_str()),
         Err(_) => is_cargos_own,

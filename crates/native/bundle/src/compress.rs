@@ -17,9 +17,10 @@ pub enum Effort {
 ///
 /// # Errors
 /// Never in practice: the target is memory.
+#[cfg(feature = "release")]
 pub fn brotli(bytes: &[u8], effort: Effort) -> Result<Vec<u8>> {
     let quality = match effort {
-        Effort::Quick => 1,
+        Effort::Quick => 4,
         Effort::Best => 11,
     };
     let params = brotli::enc::BrotliEncoderParams {

@@ -5,17 +5,16 @@
 pub mod assets;
 pub mod bindgen;
 mod comments;
-#[cfg(feature = "twins")]
+#[cfg(feature = "optimised")]
 pub mod compress;
 pub mod imports;
-#[cfg(feature = "twins")]
+#[cfg(feature = "release")]
 pub mod package;
 mod service_worker;
 pub mod sizes;
 mod snip;
-#[cfg(feature = "split")]
+#[cfg(feature = "optimised")]
 mod split;
-mod wasm_opt;
 mod words;
 
 use std::fs;
@@ -34,7 +33,6 @@ use crate::bindgen::{Bound, bind};
 use crate::imports::check_deterministic;
 use crate::sizes::{Size, Sizes};
 use crate::snip::snip;
-use crate::wasm_opt::WasmOpt;
 
 /// Kinds of files that `web/` may hold beside its Rust code.
 const WEB_KINDS: [&str; 7] = ["js", "svg", "png", "tsv", "txt", "woff2", "webmanifest"];
@@ -56,16 +54,11 @@ pub fn bundle(workspace: &Workspace, purpose: Purpose, dir: &Path) -> Result<Siz
 fn sources(workspace: &Workspace, purpose: Purpose) -> Result<Files> {
     let mut files = static_sources(&workspace.root)?;
     files.extend(words::tables(&workspace.root)?);
-    let optimiser = match purpose {
-        Purpose::Release => WasmOpt::ensure(workspace),
-        _ => None,
-    };
     let modules = MODULES.iter().filter(|module| !module.is_deferred(purpose));
     // Each module takes seconds and they are independent, so process them in parallel.
     let made: Vec<Result<Files>> = std::thread::scope(|scope| {
-        let started: Vec<_> = modules
-            .map(|module| scope.spawn(|| made(workspace, purpose, module, optimiser.as_ref())))
-            .collect();
+        let started: Vec<_> =
+            modules.map(|module| scope.spawn(|| made(workspace, purpose, module))).collect();
         let ended = started.into_iter().map(|thread| thread.join());
         ended.map(|made| made.unwrap_or_else(|_| Err(anyhow!("wasm-bindgen panicked")))).collect()
     });
@@ -89,43 +82,35 @@ fn sources(workspace: &Workspace, purpose: Purpose) -> Result<Files> {
 pub fn add(workspace: &Workspace, file: &str, dir: &Path) -> Result<()> {
     let module = MODULES.iter().find(|module| module.file == file);
     let module = module.with_context(|| format!("there is no module {file}"))?;
-    for (name, bytes) in made(workspace, Purpose::Serve, module, None)? {
+    for (name, bytes) in made(workspace, Purpose::Serve, module)? {
         fs::write(dir.join(name), bytes)?;
     }
     Ok(())
 }
 
 /// A module as the page fetches it, with its glue if it has any.
-fn made(
-    workspace: &Workspace,
-    purpose: Purpose,
-    module: &Module,
-    optimiser: Option<&WasmOpt>,
-) -> Result<Files> {
+fn made(workspace: &Workspace, purpose: Purpose, module: &Module) -> Result<Files> {
     let mut files = Files::new();
     let Module { file, glue, .. } = *module;
     let name = file.trim_end_matches(".wasm");
     let input = module.compiled(workspace, purpose);
-    let keep_names = !purpose.is_for_visitors();
+    let keep_names = !purpose.is_optimised();
     let scratch = workspace.scratch(if keep_names { "bindgen" } else { "bindgen-web" }).join(name);
     let input = match name {
         "lab" if !keep_names => snipped(&input, workspace)?,
-        "ui" if !keep_names => first_half(&input, workspace, optimiser, &mut files)?,
+        "ui" if !keep_names => first_half(&input, workspace, &mut files)?,
         _ => input,
     };
-    let mut wasm = match glue {
+    let wasm = match glue {
         Some(glue) => {
             let Bound { js, wasm } = bind(name, &input, &scratch, glue, keep_names)?;
             let js = if files.is_empty() { js } else { with_loader(js)? };
             files.insert(format!("{name}.js"), js);
             wasm
         }
-        None => fs::read(&input)?,
+        None if keep_names => fs::read(&input)?,
+        None => snip::without_names(&fs::read(&input)?)?,
     };
-    // wasm-opt saves only 0.4% of compressed lab.wasm and makes every put slower.
-    if let Some(optimiser) = optimiser.filter(|_| name != "lab") {
-        wasm = optimiser.shrink(file, wasm)?;
-    }
     if name != "ui" {
         let imports = check_deterministic(file, &wasm)?;
         println!("   {file} has {imports} imports, none of them random");
@@ -138,32 +123,24 @@ fn made(
 }
 
 /// Returns the part of the module needed for first paint, and adds the rest to `files`.
-#[cfg(feature = "split")]
-fn first_half(
-    input: &Path,
-    workspace: &Workspace,
-    optimiser: Option<&WasmOpt>,
-    files: &mut Files,
-) -> Result<PathBuf> {
-    let (first, mut second) = split::split(input, workspace)?;
-    if let Some(optimiser) = optimiser {
-        second = optimiser.shrink(split::LATER, second)?;
-    }
+#[cfg(feature = "optimised")]
+fn first_half(input: &Path, workspace: &Workspace, files: &mut Files) -> Result<PathBuf> {
+    let (first, second) = split::split(input, workspace)?;
     files.insert(split::LATER.to_owned(), second);
     Ok(first)
 }
 
-#[cfg(feature = "split")]
+#[cfg(feature = "optimised")]
 fn with_loader(glue: Vec<u8>) -> Result<Vec<u8>> {
     Ok(split::with_loader(&String::from_utf8(glue)?)?.into_bytes())
 }
 
-#[cfg(not(feature = "split"))]
-fn first_half(_: &Path, _: &Workspace, _: Option<&WasmOpt>, _: &mut Files) -> Result<PathBuf> {
-    bail!("this build of the bundler makes no page for visitors: it lacks the feature `split`")
+#[cfg(not(feature = "optimised"))]
+fn first_half(_: &Path, _: &Workspace, _: &mut Files) -> Result<PathBuf> {
+    bail!("this build of the bundler makes no page for visitors: it lacks the feature `optimised`")
 }
 
-#[cfg(not(feature = "split"))]
+#[cfg(not(feature = "optimised"))]
 fn with_loader(glue: Vec<u8>) -> Result<Vec<u8>> {
     Ok(glue)
 }
@@ -287,8 +264,7 @@ fn write(
             fs::create_dir_all(folder)?;
         }
         fs::write(&path, raw).with_context(|| format!("cannot write {}", path.display()))?;
-        let (gzip, brotli) = twins(&path, raw, purpose)?;
-        sizes.insert(source.clone(), Size { raw: raw.len(), gzip, brotli });
+        sizes.insert(source.clone(), precompress(source, &path, raw, purpose)?);
     }
     let _ = fs::remove_dir_all(dir);
     fs::rename(&fresh, dir)?;
@@ -296,36 +272,28 @@ fn write(
     Ok(sizes)
 }
 
-/// Writes the compressed files beside `path`, and gives their sizes.
-#[cfg(feature = "twins")]
-fn twins(path: &Path, raw: &[u8], purpose: Purpose) -> Result<(usize, usize)> {
-    use crate::compress::{Effort, brotli, gzip};
-    let effort = if purpose == Purpose::Test { Effort::Quick } else { Effort::Best };
-    let mut sizes = [0; 2];
-    // The installed program embeds only the gzip copy.
-    let wanted = if purpose == Purpose::Install { 1 } else { 2 };
-    for (at, (suffix, code)) in [("gz", gzip as Code), ("br", brotli)].into_iter().enumerate() {
-        if at < wanted {
-            let bytes = code(raw, effort)?;
-            let mut name = path.as_os_str().to_owned();
-            name.push(format!(".{suffix}"));
-            fs::write(PathBuf::from(name), &bytes)?;
-            sizes[at] = bytes.len();
-        }
-    }
-    Ok((sizes[0], sizes[1]))
+/// Writes compressed copies beside `path`, and returns the sizes.
+#[cfg(feature = "optimised")]
+fn precompress(source: &str, path: &Path, raw: &[u8], purpose: Purpose) -> Result<Size> {
+    use crate::compress::Effort;
+    // Less effort can only overstate a size.
+    let is_quick = purpose == Purpose::Test && !sizes::has_tight_budget(source);
+    let effort = if is_quick { Effort::Quick } else { Effort::Best };
+    let write = |extension: &str, bytes: Vec<u8>| {
+        fs::write(path.with_added_extension(extension), &bytes).map(|()| bytes.len())
+    };
+    let gzip = write("gz", compress::gzip(raw, effort)?)?;
+    #[cfg(feature = "release")]
+    let brotli = write("br", compress::brotli(raw, effort)?)?;
+    #[cfg(not(feature = "release"))]
+    let brotli = 0;
+    Ok(Size { raw: raw.len(), gzip, brotli })
 }
 
-#[cfg(feature = "twins")]
-type Code = fn(&[u8], crate::compress::Effort) -> Result<Vec<u8>>;
-
 /// Compression gains nothing on loopback.
-#[cfg(not(feature = "twins"))]
-fn twins(_: &Path, _: &[u8], purpose: Purpose) -> Result<(usize, usize)> {
-    if purpose != Purpose::Serve {
-        bail!("this build of the bundler compresses nothing: it lacks the feature `twins`");
-    }
-    Ok((0, 0))
+#[cfg(not(feature = "optimised"))]
+fn precompress(_: &str, _: &Path, raw: &[u8], _: Purpose) -> Result<Size> {
+    Ok(Size { raw: raw.len(), ..Size::default() })
 }
 
 #[cfg(test)]

@@ -21,24 +21,41 @@ fn main() -> ExitCode {
 
 fn run(words: &[String]) -> Result<()> {
     let (purpose, dir) = match words {
-        #[cfg(feature = "twins")]
-        [word, page, out] if word == "package" => {
-            let root = Workspace::find()?.root;
-            return bundle::package::package(&root, Path::new(page), Path::new(out));
+        #[cfg(feature = "release")]
+        [word, page, out, program @ ..] if word == "package" => {
+            return package(Path::new(page), Path::new(out), program);
         }
         [file, dir] if file.ends_with(".wasm") => {
             return bundle::add(&Workspace::find()?, file, Path::new(dir));
         }
         [purpose, dir] => (purpose, dir),
-        _ => bail!("usage: bundle PURPOSE DIR | bundle MODULE.wasm DIR | bundle package DIR OUT"),
+        _ => bail!(
+            "usage: bundle PURPOSE DIR | bundle MODULE.wasm DIR | bundle package DIR OUT [TARGET PROGRAM]"
+        ),
     };
     let Some(purpose) = Purpose::named(purpose) else { bail!("unknown purpose: {purpose}") };
     let workspace = Workspace::find()?;
     let sizes = bundle(&workspace, purpose, Path::new(dir))?;
-    if purpose == Purpose::Release {
+    if matches!(purpose, Purpose::Release | Purpose::Test) {
         std::fs::write(workspace.scratch(SIZES), sizes::rows(&sizes))?;
         println!("\n{}", sizes::table(&sizes));
         sizes::check(&sizes)?;
+    }
+    Ok(())
+}
+
+#[cfg(feature = "release")]
+fn package(page: &Path, out: &Path, program: &[String]) -> Result<()> {
+    let root = Workspace::find()?.root;
+    let mut packages = bundle::package::of_page(&root, page)?;
+    if let [target, path] = program {
+        let platform = xtask::package::Platform::named(target)?;
+        packages.extend(bundle::package::of_program(&root, platform, &std::fs::read(path)?)?);
+    }
+    std::fs::create_dir_all(out)?;
+    for (name, bytes) in packages {
+        std::fs::write(out.join(&name), &bytes)?;
+        println!("   {} ({} bytes)", out.join(name).display(), bytes.len());
     }
     Ok(())
 }

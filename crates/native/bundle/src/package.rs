@@ -1,82 +1,169 @@
-//! The release archives: the page for a static host, and an npm package that serves it.
+//! The release packages: the page for a static host and for npm, and the program as an archive, a
+//! wheel, an npm package and a container image. Their bytes depend only on their files.
 
-use std::fs::{self, File};
+use std::collections::BTreeMap;
+use std::fs;
+use std::io::{Cursor, Write};
 use std::path::Path;
 
 use anyhow::{Context, Result};
-use flate2::Compression;
-use flate2::write::GzEncoder;
-use tar::{Builder, Header};
+use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine};
+use serde_json::{Value, json};
+use site::names::sha256;
+use xtask::package::{PLATFORMS, Platform, VERSION};
 use xtask::workspace::files_below;
+use zip::write::SimpleFileOptions;
 
-/// The release that the archives are named for.
-const VERSION: &str = env!("CARGO_PKG_VERSION");
-/// The npm package's files other than the page.
-const NPM_FILES: [&str; 3] = ["package.json", "etcd-lab.js", "README.md"];
-/// The version placeholder in [`NPM_FILES`].
+use crate::assets::Files;
+use crate::compress::{Effort, gzip};
+
+/// The version placeholder in the files of `web/package`.
 const VERSION_PLACE: &str = "0.0.0";
 
-/// Writes both archives of the release page into `out`.
+/// The packages of the page, by file name.
 ///
 /// # Errors
-/// When a file cannot be read or written.
-pub fn package(root: &Path, page: &Path, out: &Path) -> Result<()> {
-    fs::create_dir_all(out)?;
-    let licence = fs::read(root.join("LICENSE"))?;
-    let sources = root.join("web/package");
-
-    let mut site = Archive::new(out, format!("etcd-lab-{VERSION}-site.tar.gz"))?;
-    site.add("etcd-lab/LICENSE", &licence)?;
-    site.add("etcd-lab/HOSTING.txt", &fs::read(sources.join("HOSTING.txt"))?)?;
-    site.add_page("etcd-lab", page, |_| true)?;
-    site.finish()?;
-
-    let mut npm = Archive::new(out, format!("etcd-lab-{VERSION}.tgz"))?;
-    npm.add("package/LICENSE", &licence)?;
-    for name in NPM_FILES {
-        let text = fs::read_to_string(sources.join(name))?.replace(VERSION_PLACE, VERSION);
-        npm.add(&format!("package/{name}"), text.as_bytes())?;
-    }
-    // Omit compressed copies: sites that use the package compress for themselves, and loopback
-    // needs no compression.
-    npm.add_page("package/site", page, |name| !name.ends_with(".br") && !name.ends_with(".gz"))?;
-    npm.finish()
-}
-
-/// A reproducible compressed archive: its bytes depend only on its files.
-struct Archive {
-    builder: Builder<GzEncoder<File>>,
-    path: std::path::PathBuf,
-}
-
-impl Archive {
-    fn new(out: &Path, name: String) -> Result<Archive> {
-        let path = out.join(name);
-        let file =
-            File::create(&path).with_context(|| format!("cannot make {}", path.display()))?;
-        Ok(Archive { builder: Builder::new(GzEncoder::new(file, Compression::best())), path })
-    }
-
-    fn add(&mut self, name: &str, bytes: &[u8]) -> Result<()> {
-        let mut header = Header::new_gnu();
-        header.set_size(bytes.len() as u64);
-        header.set_mode(if name.ends_with("/etcd-lab.js") { 0o755 } else { 0o644 });
-        Ok(self.builder.append_data(&mut header, name, bytes)?)
-    }
-
-    fn add_page(&mut self, folder: &str, page: &Path, wanted: fn(&str) -> bool) -> Result<()> {
-        for path in files_below(page)? {
-            let name = path.strip_prefix(page)?.to_string_lossy().replace('\\', "/");
-            if wanted(&name) {
-                self.add(&format!("{folder}/{name}"), &fs::read(&path)?)?;
-            }
+/// When a file cannot be read.
+pub fn of_page(root: &Path, page: &Path) -> Result<Files> {
+    let mut manifest = npm_manifest(root)?;
+    let programs = PLATFORMS.map(|platform| (format!("etcd-lab-{}", platform.npm), VERSION));
+    manifest["optionalDependencies"] = json!(BTreeMap::from(programs));
+    let mut site = with_licence(root, &["HOSTING.txt"])?;
+    let mut npm = with_licence(root, &["etcd-lab.js", "README.md"])?;
+    npm.insert("package.json".into(), serde_json::to_vec_pretty(&manifest)?);
+    for path in files_below(page)? {
+        let name = path.strip_prefix(page)?.to_string_lossy().replace('\\', "/");
+        // Sites that use the npm package compress for themselves, and loopback needs no compression.
+        if !name.ends_with(".br") && !name.ends_with(".gz") {
+            npm.insert(format!("site/{name}"), fs::read(&path)?);
         }
-        Ok(())
+        site.insert(name, fs::read(&path)?);
     }
+    Ok(Files::from([
+        (format!("etcd-lab-{VERSION}-site.tar.gz"), tar_gz("etcd-lab", &site)?),
+        (format!("etcd-lab-{VERSION}.tgz"), tar_gz("package", &npm)?),
+    ]))
+}
 
-    fn finish(self) -> Result<()> {
-        self.builder.into_inner()?.finish()?.sync_all()?;
-        println!("   {} ({} bytes)", self.path.display(), fs::metadata(&self.path)?.len());
-        Ok(())
+/// The packages of the program, by file name.
+///
+/// # Errors
+/// When a file cannot be read.
+pub fn of_program(root: &Path, platform: Platform, program: &[u8]) -> Result<Files> {
+    let mut files = with_licence(root, &["README.md"])?;
+    files.insert(platform.program().into(), program.to_vec());
+    let stem = platform.archive_stem();
+    let mut packages = Files::from([
+        (format!("{stem}.tar.gz"), tar_gz(&stem, &files)?),
+        (platform.wheel_file(), wheel(root, platform, program)?),
+    ]);
+    let (os, cpu) = platform.npm.split_once('-').context("not a platform of npm")?;
+    let manifest = json!({
+        "name": format!("etcd-lab-{}", platform.npm),
+        "version": VERSION,
+        "description": format!("The program of the etcd-lab package for {os} on {cpu}"),
+        "license": env!("CARGO_PKG_LICENSE"),
+        "os": [os],
+        "cpu": [cpu],
+        "preferUnplugged": true,
+    });
+    files.insert("package.json".into(), serde_json::to_vec_pretty(&manifest)?);
+    packages.insert(platform.npm_file(), tar_gz("package", &files)?);
+    if platform.target.ends_with("-musl") {
+        let text = source(root, "Containerfile")?.replace(PLATFORMS[0].target, platform.target);
+        packages.insert("Containerfile".into(), text.into());
+    }
+    Ok(packages)
+}
+
+/// Installers put the files in `NAME.data/scripts` on the `PATH`, so the wheel needs no Python code.
+fn wheel(root: &Path, platform: Platform, program: &[u8]) -> Result<Vec<u8>> {
+    let metadata = format!(
+        "Metadata-Version: 2.1\nName: etcd-lab\nVersion: {VERSION}\nSummary: {}\nLicense: {}\n\
+         Description-Content-Type: text/markdown\n\n{}",
+        npm_manifest(root)?["description"].as_str().unwrap_or_default(),
+        env!("CARGO_PKG_LICENSE"),
+        source(root, "README.md")?,
+    );
+    let tags: String =
+        platform.wheel.split('.').map(|tag| format!("Tag: py3-none-{tag}\n")).collect();
+    let format = format!("Wheel-Version: 1.0\nGenerator: etcd-lab\nRoot-Is-Purelib: false\n{tags}");
+    let info = |name| format!("etcd_lab-{VERSION}.dist-info/{name}");
+    let mut files = Files::from([
+        (format!("etcd_lab-{VERSION}.data/scripts/{}", platform.program()), program.to_vec()),
+        (info("LICENSE"), fs::read(root.join("LICENSE"))?),
+        (info("METADATA"), metadata.into()),
+        (info("WHEEL"), format.into()),
+    ]);
+    let rows = files.iter().map(|(name, bytes)| {
+        format!("{name},sha256={},{}\n", BASE64_URL_SAFE_NO_PAD.encode(sha256(bytes)), bytes.len())
+    });
+    let record: String = rows.chain([info("RECORD") + ",,\n"]).collect();
+    files.insert(info("RECORD"), record.into());
+    let mut zip = zip::ZipWriter::new(Cursor::new(Vec::new()));
+    for (name, bytes) in &files {
+        zip.start_file(name, SimpleFileOptions::default().unix_permissions(mode(name)))?;
+        zip.write_all(bytes)?;
+    }
+    Ok(zip.finish()?.into_inner())
+}
+
+fn tar_gz(dir: &str, files: &Files) -> Result<Vec<u8>> {
+    let mut tar = tar::Builder::new(Vec::new());
+    for (name, bytes) in files {
+        let mut header = tar::Header::new_gnu();
+        header.set_size(bytes.len() as u64);
+        header.set_mode(mode(name));
+        tar.append_data(&mut header, format!("{dir}/{name}"), &bytes[..])?;
+    }
+    gzip(&tar.into_inner()?, Effort::Best)
+}
+
+fn mode(name: &str) -> u32 {
+    if Path::new(name).file_stem().is_some_and(|stem| stem == "etcd-lab") { 0o755 } else { 0o644 }
+}
+
+fn source(root: &Path, name: &str) -> Result<String> {
+    let text = fs::read_to_string(root.join("web/package").join(name));
+    Ok(text.with_context(|| format!("web/package/{name}"))?.replace(VERSION_PLACE, VERSION))
+}
+
+fn npm_manifest(root: &Path) -> Result<Value> {
+    Ok(serde_json::from_str(&source(root, "package.json")?)?)
+}
+
+fn with_licence(root: &Path, names: &[&str]) -> Result<Files> {
+    let mut files = Files::from([("LICENSE".into(), fs::read(root.join("LICENSE"))?)]);
+    for name in names {
+        files.insert((*name).into(), source(root, name)?.into());
+    }
+    Ok(files)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_package_of_every_platform_has_an_executable_program() {
+        let root = xtask::workspace::Workspace::find().unwrap().root;
+        for platform in PLATFORMS {
+            let packages = of_program(&root, platform, b"program").unwrap();
+            let stem = platform.archive_stem();
+            for (file, dir) in
+                [(format!("{stem}.tar.gz"), &*stem), (platform.npm_file(), "package")]
+            {
+                let mut tar = tar::Archive::new(flate2::read::GzDecoder::new(&packages[&file][..]));
+                let entries = tar.entries().unwrap().map(Result::unwrap);
+                let programs = entries.filter(|entry| entry.header().mode().unwrap() == 0o755);
+                let paths: Vec<_> = programs.map(|it| it.path().unwrap().into_owned()).collect();
+                assert_eq!(paths, [Path::new(dir).join(platform.program())]);
+            }
+            let wheel = Cursor::new(&packages[&platform.wheel_file()]);
+            let mut wheel = zip::ZipArchive::new(wheel).unwrap();
+            let script = format!("etcd_lab-{VERSION}.data/scripts/{}", platform.program());
+            assert_eq!(wheel.by_name(&script).unwrap().unix_mode(), Some(0o100755));
+            assert_eq!(packages.contains_key("Containerfile"), stem.contains("musl"));
+        }
     }
 }

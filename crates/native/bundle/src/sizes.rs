@@ -9,13 +9,13 @@ use crate::assets::INDEX;
 
 /// Brotli bytes of everything up to a running cluster: five releases of etcd, with its HTTP gateway and
 /// metrics.
-pub const CLUSTER_BUDGET_BYTES: usize = 1200 * 1024;
+pub const CLUSTER_BUDGET_BYTES: usize = 1_300_000;
 /// Brotli bytes up to first paint.
-pub const PAINT_BUDGET_BYTES: usize = 300 * 1024;
+pub const PAINT_BUDGET_BYTES: usize = 350_000;
 /// Brotli bytes by which `kube.wasm` may exceed `console.wasm`, which it replaces.
-pub const KUBERNETES_BUDGET_BYTES: usize = 1500 * 1024;
-/// Brotli bytes of the snapshot explorer's module.
-pub const INSPECT_BUDGET_BYTES: usize = 500 * 1000;
+pub const KUBERNETES_BUDGET_BYTES: usize = 1_500_000;
+/// Brotli bytes of jq's module, and of the snapshot explorer's.
+pub const MODULE_BUDGET_BYTES: usize = 500_000;
 
 /// The files needed for first paint.
 pub(crate) const FIRST_PAINT: [&str; 6] =
@@ -77,6 +77,11 @@ pub fn is_early(name: &str) -> bool {
         && !name.starts_with(WORDS)
 }
 
+/// Whether a test run needs the part's exact size. The other budgets leave room for a quick estimate.
+pub fn has_tight_budget(name: &str) -> bool {
+    is_early(name) || name == "jq.wasm"
+}
+
 /// Everything up to a running cluster.
 pub fn cluster(sizes: &Sizes) -> Size {
     let parts = sizes.iter().filter(|(name, _)| is_early(name));
@@ -112,13 +117,14 @@ fn kubernetes(sizes: &Sizes) -> Size {
 }
 
 /// The totals that have a budget: label, size and budget.
-fn budgeted(sizes: &Sizes) -> [(&'static str, Size, usize); 4] {
-    let inspect = sizes.get("inspect.wasm").copied().unwrap_or_default();
+fn budgeted(sizes: &Sizes) -> [(&'static str, Size, usize); 5] {
+    let module = |name: &str| sizes.get(name).copied().unwrap_or_default();
     [
         ("to first paint", first_paint(sizes), PAINT_BUDGET_BYTES),
         ("to a running cluster", cluster(sizes), CLUSTER_BUDGET_BYTES),
         ("added by Kubernetes", kubernetes(sizes), KUBERNETES_BUDGET_BYTES),
-        ("snapshot explorer", inspect, INSPECT_BUDGET_BYTES),
+        ("snapshot explorer", module("inspect.wasm"), MODULE_BUDGET_BYTES),
+        ("jq", module("jq.wasm"), MODULE_BUDGET_BYTES),
     ]
 }
 

@@ -2,9 +2,9 @@
 //! reflection and text format.
 //!
 //! A single `{:?}` of a message in a raft-rs panic makes all of it reachable through vtables, half
-//! a megabyte of code. Its functions get an empty body here, and wasm-opt then merges those and
-//! drops code that only they used. Formatting a message prints nothing, so such a panic still shows
-//! the rest of its text. Any other call traps, which ends the member as the panic would.
+//! a megabyte of code. Its functions get an empty body here. Formatting a message prints nothing, so
+//! such a panic still shows the rest of its text. Any other call traps, which ends the member as the
+//! panic would.
 //!
 //! raft-rs's log statements, which are also unused, are compiled out by features of `slog`.
 
@@ -86,6 +86,20 @@ pub(crate) fn snip(wasm: &[u8]) -> Result<(Vec<u8>, usize, usize)> {
     Ok((out, count, bytes))
 }
 
+/// Strips custom sections, including function names, as in the rest of a release build.
+pub(crate) fn without_names(wasm: &[u8]) -> Result<Vec<u8>> {
+    let mut out = wasm[..8].to_vec();
+    for payload in Parser::new(0).parse_all(wasm) {
+        let payload = payload?;
+        if let (false, Some((id, range))) =
+            (matches!(payload, Payload::CustomSection(_)), payload.as_section())
+        {
+            put_section(&mut out, id, &wasm[range]);
+        }
+    }
+    Ok(out)
+}
+
 /// Names of functions by index, imported ones included.
 fn names(wasm: &[u8]) -> Result<Vec<String>> {
     let mut names = Vec::new();
@@ -116,7 +130,7 @@ fn put_code(out: &mut Vec<u8>, bodies: &[Vec<u8>]) {
 }
 
 /// Writes a section with its ID and length.
-pub(crate) fn put_section(out: &mut Vec<u8>, id: u8, bytes: &[u8]) {
+fn put_section(out: &mut Vec<u8>, id: u8, bytes: &[u8]) {
     out.push(id);
     put_number(out, bytes.len());
     out.extend_from_slice(bytes);

@@ -14,10 +14,9 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, anyhow};
 use wasm_split_cli_support::{Options, transform};
-use wasmparser::{Parser, Payload};
 use xtask::workspace::Workspace;
 
-use crate::snip::put_section;
+use crate::snip::without_names;
 
 /// The second module, as the page fetches it.
 pub(crate) const LATER: &str = "later.wasm";
@@ -52,20 +51,6 @@ pub(crate) fn with_loader(glue: &str) -> Result<String> {
     let line = glue.lines().find(is_import).context("the glue imports no loader")?;
     let name = line.split(' ').nth(3).context("the glue's import has no name")?;
     Ok(glue.replacen(line, &LOADER.replace("LATER", name), 1))
-}
-
-/// Strips custom sections, including function names, as in the rest of a release build.
-fn without_names(wasm: &[u8]) -> Result<Vec<u8>> {
-    let mut out = wasm[..8].to_vec();
-    for payload in Parser::new(0).parse_all(wasm) {
-        let payload = payload?;
-        if let (false, Some((id, range))) =
-            (matches!(payload, Payload::CustomSection(_)), payload.as_section())
-        {
-            put_section(&mut out, id, &wasm[range]);
-        }
-    }
-    Ok(out)
 }
 
 #[cfg(test)]

@@ -36,6 +36,9 @@ use clap_complete::Shell;
 use error::{Error, Result};
 use output::{errln, out, outln};
 
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 /// Exit status for bad arguments, bad input files and other errors that stop a subcommand.
 const STATUS_ERROR: u8 = 2;
 /// Exit status of a panic, as in any Rust program.

@@ -3,10 +3,11 @@
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
-use std::fs::{File, TryLockError};
+use std::fs::File;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use transport::file_lock::try_lock;
 use transport::os::uncarry;
 
 /// bbolt's pause between attempts.
@@ -26,11 +27,11 @@ impl Locks {
         }
         // Each attempt opens the path again, because a defragmentation replaces the file.
         while let Ok(file) = File::open(&path) {
-            if matches!(file.try_lock(), Err(TryLockError::WouldBlock)) {
+            if !try_lock(&file) {
                 tokio::time::sleep(RETRY_PAUSE).await;
                 continue;
             }
-            // On Windows the lock would also block this process's own reads.
+            // Not every file system on Windows can replace a file that is open.
             if cfg!(unix) {
                 self.0.borrow_mut().insert(path, file);
             }
@@ -55,7 +56,7 @@ mod tests {
         locks.acquire(text).await;
         // A command may ask again for a lock that it has.
         locks.acquire(text).await;
-        assert!(matches!(holder.try_lock(), Err(TryLockError::WouldBlock)));
+        assert!(!try_lock(&holder));
         std::fs::remove_file(path).unwrap();
     }
 }

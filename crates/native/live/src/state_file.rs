@@ -3,10 +3,11 @@
 //! Each lab writes its URL, with the token, to a file of its own and holds a lock on it. A file that
 //! is not locked is from a lab that was killed, and its port may belong to another program by now.
 
-use std::fs::{self, File, TryLockError};
+use std::fs::{self, File};
 use std::io::{self, Write as _};
 use std::path::PathBuf;
 
+use transport::file_lock::try_lock;
 use transport::os;
 
 const DIR_VARIABLE: &str = "ETCD_LAB_STATE_DIR";
@@ -33,7 +34,7 @@ impl StateFile {
             os::make_private_dirs(&dir)?;
             let mut file =
                 os::private_file().read(true).write(true).create_new(true).open(&path)?;
-            file.lock_shared()?;
+            try_lock(&file);
             file.write_all(url.as_bytes())?;
             Ok(file)
         };
@@ -57,7 +58,7 @@ pub(crate) fn running() -> Vec<String> {
     let url = |path: PathBuf| {
         // An empty file is from a lab that is about to lock it.
         let url = fs::read_to_string(&path).ok().filter(|url| url.starts_with("http://"))?;
-        if let Err(TryLockError::WouldBlock) = File::open(&path).ok()?.try_lock() {
+        if !try_lock(&File::open(&path).ok()?) {
             return Some(url);
         }
         let _ = fs::remove_file(&path);

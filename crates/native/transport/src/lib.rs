@@ -7,6 +7,7 @@
 //! Errors carry Go's messages, because they end up in etcd's output. Nothing here is part of a wasm
 //! module, and `pki` only parses certificates here: ring checks every signature.
 
+pub mod file_lock;
 pub mod front;
 pub mod grpc;
 pub mod os;

@@ -234,10 +234,10 @@ fn serve_cold(workspace: &Workspace) -> Result<Vec<Row>> {
     let time = until_ready(&mut command, start)?;
     let _ = fs::remove_dir_all(&scratch);
     let mode = "registry over the network, toolchain and target installed";
-    Ok(vec![Row::seconds("cargo xtask serve, first time", time, mode)])
+    Ok(vec![Row::seconds("first cargo xtask serve, to the console", time, mode)])
 }
 
-/// Starts a `serve` command, waits until it prints its URL, and kills it.
+/// Starts a `serve` command, waits until it serves the console, and kills it.
 fn until_ready(command: &mut Command, start: Instant) -> Result<Duration> {
     use std::io::{BufRead, BufReader};
     let mut child = command.stdout(std::process::Stdio::piped()).spawn()?;
@@ -246,7 +246,7 @@ fn until_ready(command: &mut Command, start: Instant) -> Result<Duration> {
     for line in BufReader::new(stdout).lines() {
         let line = line?;
         println!("   | {line}");
-        if line.starts_with("The lab runs at ") {
+        if line.starts_with("console.wasm is ready ") {
             ready = Some(start.elapsed());
             break;
         }

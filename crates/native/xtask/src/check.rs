@@ -1,20 +1,26 @@
-//! `cargo xtask test`: all checks for a change, cheapest first, stopping at the first failure.
+//! `cargo xtask test`: all checks for a change, cheapest first.
 //!
-//! Clippy checks each crate while it is compiled for the page or the tests (see
-//! [`crate::compiler`]). The page is built first, and then one cargo call compiles all tests, so
-//! each crate is compiled only once for them (see [`crate::suite`]).
+//! The browser tests run on the release build of the page, so the shipped feature sets and the size
+//! budgets are checked too. Clippy checks each crate while its tests are compiled (see
+//! [`crate::compiler`]).
+//!
+//! The browser tests run one at a time and often wait. Everything that they need is therefore built
+//! first, and the other tests are compiled and run beside them at a lower priority.
 
-use std::path::Path;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Instant;
 
 use anyhow::{Context, Result, bail};
 
-use crate::page::{Purpose, build};
+use crate::dependency_cache::with_cache;
+use crate::page::{self, Purpose};
 use crate::process::{apt_install, cargo, exists, may_apt, output, run, step, step_times};
-use crate::suite::{CROSS_CRATE, Selection};
+use crate::suite::{ALL_PACKAGES, BROWSER, Binary, CROSS_CRATE, Priority, STOP_VARIABLE};
+use crate::test_report::{Outcome, summary};
 use crate::workspace::{Workspace, crates};
-use crate::{axe, browser, deps, suite, tidy};
+use crate::{axe, browser, changed, deps, suite, tidy};
 
 /// The directory of the built page. Without it, the browser tests are reported as skipped.
 pub const DIST_VARIABLE: &str = "ETCD_LAB_DIST";
@@ -30,50 +36,155 @@ const PROPERTY_SEED: (&str, &str) = ("PROPTEST_RNG_SEED", "3");
 const REAL_ETCD: &str = "etcd";
 const REAL_ETCD_PACKAGES: [&str; 2] = ["etcd-server", "etcd-client"];
 
-/// The crates that exist for the wasm target only. The page's own code is tested natively too.
-pub const NOT_NATIVE: [&str; 6] =
-    ["--exclude", "lab-wasm", "--exclude", "console-wasm", "--exclude", "jq-wasm"];
+/// Long tests of the whole product, which depend on nearly every crate: the binary, a filter, and the
+/// paths for whose changes `--changed` runs them.
+const END_TO_END: &[(&str, &str, &[&str])] =
+    &[(BROWSER, "", &["tests/src/", "tests/tests/", "crates/native/bundle/"])];
 
-/// The code generator. Its output is committed with checksums, which `tidy` verifies. Its tests run
-/// in `cargo xtask soak`.
-pub const GENERATOR: &str = "codegen";
+/// The crates to check.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Scope<'a> {
+    All,
+    Crate(&'a str),
+    /// Those that have changed since a commit, and their dependants.
+    Changed(Option<&'a str>),
+}
 
-/// Runs every check of the workspace or, given a name, those of one crate.
+/// The tests to run.
+#[derive(Default)]
+struct Selection {
+    /// `None` for all.
+    packages: Option<BTreeSet<String>>,
+    /// Binaries and filters from [`END_TO_END`].
+    left_out: Vec<(&'static str, &'static str)>,
+}
+
+impl Selection {
+    fn new(root: &Path, scope: Scope<'_>) -> Result<Selection> {
+        let mut selection = Selection::default();
+        match scope {
+            Scope::All => {}
+            Scope::Crate(name) => selection.packages = Some([package_named(root, name)?].into()),
+            Scope::Changed(since) => {
+                let files = changed::files(root, since)?;
+                let mut packages = changed::packages(root, &files)?;
+                for (binary, filter, paths) in END_TO_END {
+                    if files.iter().any(|file| paths.iter().any(|path| file.starts_with(path))) {
+                        packages.insert(package_of(binary).to_owned());
+                    } else {
+                        selection.left_out.push((binary, filter));
+                    }
+                }
+                println!("   affected crates: {}", Vec::from_iter(packages.clone()).join(" "));
+                selection.packages = Some(packages);
+            }
+        }
+        Ok(selection)
+    }
+
+    fn has(&self, binary: &str) -> bool {
+        self.packages.as_ref().is_none_or(|names| names.contains(package_of(binary)))
+            && !self.left_out.contains(&(binary, ""))
+    }
+
+    /// The selected binaries in cargo's messages, other than that of the browser tests.
+    fn native(&self, messages: &str) -> Vec<Binary> {
+        let mut binaries = suite::binaries(messages);
+        binaries.retain(|binary| binary.name != BROWSER && self.has(&binary.name));
+        for binary in &mut binaries {
+            let left_out = self.left_out.iter().filter(|(name, _)| *name == binary.name);
+            binary.arguments.extend(left_out.flat_map(|(_, filter)| ["--skip", filter]));
+        }
+        binaries
+    }
+}
+
+fn package_of(binary: &str) -> &str {
+    binary.split(' ').next().unwrap_or_default()
+}
+
+/// Runs the checks and prints their costs.
 ///
 /// # Errors
-/// The first step that fails, or an unknown crate.
-pub fn test(workspace: &Workspace, only: Option<&str>) -> Result<()> {
+/// The first step that fails, or an unknown crate or commit.
+pub fn test(workspace: &Workspace, scope: Scope<'_>) -> Result<()> {
     let start = Instant::now();
     let root = &workspace.root;
-    let only = only.map(|name| package_named(root, name)).transpose()?;
-    step("tools", || tools(root))?;
-    let scope = only.as_deref().map_or(vec!["--all"], |name| vec!["--package", name]);
-    step("formatting", || run(cargo(root).args(["fmt", "--check"]).args(&scope)))?;
+    let selection = Selection::new(root, scope)?;
+    let named = selection.packages.iter().flatten().flat_map(|name| ["--package", name]);
+    let named: Vec<&str> = named.collect();
     step("tidy", || tidy::check(root))?;
-    let everything = [&["--workspace", "--exclude", GENERATOR][..], &NOT_NATIVE].concat();
-    let selection = match only.as_deref() {
-        None => {
-            step("dependencies: licences, sources, bans", || deps::check(root))?;
-            Selection::WithBrowser(&everything)
-        }
-        Some(CROSS_CRATE) => Selection::WithBrowser(&scope),
-        Some(name) => Selection::Package(name),
-    };
-    let mut env = vec![(PROPERTY_SEED.0.to_owned(), PROPERTY_SEED.1.to_owned())];
-    if matches!(selection, Selection::WithBrowser(_)) {
-        step("browser", browser::ensure)?;
-        step("etcd, to compare with", real_etcd)?;
-        let axe = step("accessibility checker", || axe::find_or_fetch(&workspace.scratch("axe")))?;
-        let page = workspace.scratch("test");
-        build(workspace, Purpose::Test, &page)?;
-        env.push((DIST_VARIABLE.to_owned(), page.display().to_string()));
-        env.extend(axe.map(|script| (axe::VARIABLE.to_owned(), script.display().to_string())));
+    if scope != Scope::All && named.is_empty() {
+        println!("cargo xtask test: no crate is affected");
+        return Ok(());
     }
-    let tested = step("tests", || suite::run(workspace, selection, &env));
-    println!("\nThe steps:\n{}", step_times());
-    tested?;
+    step("tools", || tools(root))?;
+    let formatted = if scope == Scope::All { &["--all"] } else { &named[..] };
+    step("formatting", || run(cargo(root).args(["fmt", "--check"]).args(formatted)))?;
+    let is_one_crate = matches!(scope, Scope::Crate(_)) && !named.contains(&CROSS_CRATE);
+    if !is_one_crate {
+        step("dependencies: licences, sources, bans", || deps::check(root))?;
+    }
+    with_cache(|cache| cache.restore(&workspace.target));
+    let env = vec![(PROPERTY_SEED.0, PROPERTY_SEED.1.into())];
+    let outcomes = if selection.has(BROWSER) {
+        with_browser(workspace, &selection, env)?
+    } else {
+        let packages = if is_one_crate { &named[..] } else { &ALL_PACKAGES };
+        suite::run(selection.native(&compile_tests(workspace, packages)?), &env)
+    };
+    println!("\n{}", step_times(start));
+    if !selection.left_out.is_empty() {
+        println!("\nLeft to the full `cargo xtask test`:");
+        selection.left_out.iter().for_each(|(binary, filter)| println!("   {binary} {filter}"));
+    }
+    summary(&outcomes)?;
     println!("cargo xtask test: passed in {:.0} s", start.elapsed().as_secs_f64());
     Ok(())
+}
+
+fn compile_tests(workspace: &Workspace, packages: &[&str]) -> Result<String> {
+    // Without `--tests`, cargo would also build every library for its doctests.
+    let arguments = [&["test", "--no-run", "--tests"], packages].concat();
+    step("compile and lint the tests", || suite::compile(workspace, &arguments, Priority::Rest))
+}
+
+/// Builds the page, and runs the browser tests beside the native ones.
+fn with_browser(
+    workspace: &Workspace,
+    selection: &Selection,
+    mut env: Vec<(&str, PathBuf)>,
+) -> Result<Vec<Outcome>> {
+    step("browser", browser::ensure)?;
+    step("etcd, to compare with", real_etcd)?;
+    let axe = step("accessibility checker", || axe::find_or_fetch(&workspace.scratch("axe")))?;
+    let [dist, stop] = ["test", "stop"].map(|name| workspace.scratch(name));
+    let _ = std::fs::remove_file(&stop);
+    env.extend([(DIST_VARIABLE, dist.clone()), (STOP_VARIABLE, stop.clone())]);
+    env.extend(axe.map(|script| (axe::VARIABLE, script)));
+    std::thread::scope(|scope| {
+        let modules = scope.spawn(|| page::compile_all(workspace, Purpose::Test));
+        let first =
+            [&["build", "--bin=bundle", "--bin=etcd-lab", "--test=browser"][..], &ALL_PACKAGES];
+        let (first, bundler) = page::keep_bundler(workspace, Purpose::Test, || {
+            step("compile the native libraries and programs", || {
+                suite::compile(workspace, &first.concat(), Priority::First)
+            })
+        })?;
+        let native = scope.spawn(|| {
+            // Report the compiler's errors now, not after all browser tests.
+            let messages = compile_tests(workspace, &ALL_PACKAGES)
+                .inspect_err(|_| drop(std::fs::write(&stop, "")))?;
+            anyhow::Ok((suite::run(selection.native(&messages), &env), messages))
+        });
+        let modules = modules.join().expect("compiling does not panic")?;
+        page::bundle(workspace, &bundler, Purpose::Test, &dist)?;
+        let mut outcomes = suite::run(suite::binaries(&first), &env);
+        let (native, messages) = native.join().expect("running tests does not panic")?;
+        with_cache(|cache| cache.save(&workspace.target, &(modules + &messages)));
+        outcomes.extend(native);
+        Ok(outcomes)
+    })
 }
 
 /// The package with this name, or in a directory of this name.

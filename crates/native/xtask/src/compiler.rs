@@ -10,38 +10,23 @@
 //! would go to code that runs once. Full runs disable incremental compilation, which makes the
 //! first build about 50% slower. `cargo test -p CRATE` is still incremental.
 
+use std::env::consts::EXE_SUFFIX;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus};
 
 use anyhow::{Context, Result};
 
-use crate::workspace::Workspace;
+use crate::workspace::{Workspace, files_below};
 
 /// The directory for clippy's unused output files.
 const VARIABLE: &str = "ETCD_LAB_CLIPPY_DIR";
-/// Cargo sets this for the packages selected on its command line.
-const PRIMARY_PACKAGE_VARIABLE: &str = "CARGO_PRIMARY_PACKAGE";
-
-/// The variables for a full test run, which compiles every crate once.
-///
-/// # Errors
-/// When clippy's output directory cannot be created.
-pub fn environment(workspace: &Workspace) -> Result<Vec<(&'static str, OsString)>> {
-    let mut env = incremental_environment(workspace)?;
-    // One unit per crate is the least total work.
-    env.extend([
-        ("CARGO_INCREMENTAL", "0".into()),
-        ("CARGO_PROFILE_DEV_CODEGEN_UNITS", "1".into()),
-    ]);
-    Ok(env)
-}
 
 /// The variables that make cargo compile the workspace's crates through this program.
 ///
 /// # Errors
 /// When clippy's output directory cannot be created.
-pub fn incremental_environment(workspace: &Workspace) -> Result<Vec<(&'static str, OsString)>> {
+pub fn environment(workspace: &Workspace) -> Result<Vec<(&'static str, OsString)>> {
     let folder = workspace.scratch("clippy");
     std::fs::create_dir_all(&folder)
         .with_context(|| format!("cannot make {}", folder.display()))?;
@@ -50,6 +35,9 @@ pub fn incremental_environment(workspace: &Workspace) -> Result<Vec<(&'static st
         ("RUSTC_WORKSPACE_WRAPPER", this.into()),
         (VARIABLE, folder.into()),
         ("CARGO_PROFILE_DEV_DEBUG", "false".into()),
+        ("CARGO_INCREMENTAL", "0".into()),
+        // One unit per crate is the least total work.
+        ("CARGO_PROFILE_DEV_CODEGEN_UNITS", "1".into()),
     ])
 }
 
@@ -62,8 +50,8 @@ pub fn asked(words: &[OsString]) -> Option<PathBuf> {
 /// Compiles a crate, and makes sure that clippy checks it once.
 ///
 /// `clippy-driver` is also a compiler, but it disables some optimisations, so it only compiles test
-/// targets. Natively those include all of the crate's code, so the library needs no separate check.
-/// Wasm builds and build scripts have no tests and get a separate clippy run.
+/// targets. Those include all of the crate's code, so the library needs no separate check.
+/// A test target without tests is only linted. Build scripts get a separate clippy run.
 ///
 /// # Errors
 /// If rustc or clippy cannot be started.
@@ -75,20 +63,61 @@ pub fn compile(words: &[OsString], folder: &Path) -> Result<ExitStatus> {
     clippy.arg(rustc);
     let look = |command: &mut Command| command.status().context("cannot start clippy-driver");
     if has("--test") {
+        if let Some(program) = program_without_tests(arguments) {
+            let dir = program.parent().context("no output directory")?;
+            std::fs::write(&program, "")?;
+            return look(clippy.args(for_clippy(arguments, dir)));
+        }
         // The last `opt-level` takes precedence.
         return look(clippy.args(arguments).args(["-D", "warnings", "-C", "opt-level=0"]));
     }
     let mut command = Command::new(rustc);
     command.args(arguments).args(["-D", "warnings"]);
     let status = command.status().context("cannot start rustc")?;
-    let has_tests = !has("--target") && !has("build_script_");
-    if has_tests || !status.success() || std::env::var_os(PRIMARY_PACKAGE_VARIABLE).is_none() {
+    if !has("build_script_") || !status.success() {
         return Ok(status);
     }
     look(clippy.args(for_clippy(arguments, folder)))
 }
 
-/// Rewrites rustc's arguments for a lint-only run, which writes only an unused metadata file.
+/// Whether this is the empty file that stands for a test binary without tests.
+pub fn is_placeholder(program: &Path) -> bool {
+    program.metadata().is_ok_and(|file| file.len() == 0)
+}
+
+/// The path at which cargo expects a test binary, if its sources have no test.
+fn program_without_tests(arguments: &[OsString]) -> Option<PathBuf> {
+    let words: Vec<&str> = arguments.iter().filter_map(|word| word.to_str()).collect();
+    let value = |flag| words.iter().skip_while(|word| **word != flag).nth(1);
+    let hash = words.iter().find_map(|word| word.strip_prefix("extra-filename="))?;
+    let name = format!("{}{hash}{EXE_SUFFIX}", value("--crate-name")?);
+    let root = words.iter().find(|word| word.ends_with(".rs"))?;
+    (!may_have_tests(Path::new(root)).ok()?).then_some(Path::new(value("--out-dir")?).join(name))
+}
+
+/// Errs on the side of `true`.
+fn may_have_tests(root: &Path) -> Result<bool> {
+    let has_modules = std::fs::read_to_string(root)?.contains("mod ");
+    let files =
+        if has_modules { files_below(&root.with_file_name(""))? } else { vec![root.into()] };
+    for file in files.iter().filter(|file| file.extension().is_some_and(|it| it == "rs")) {
+        let text = std::fs::read_to_string(file)?;
+        if ["test]", "::test(", "cfg(test", "(test,", "include!("]
+            .iter()
+            .any(|it| text.contains(it))
+        {
+            return Ok(true);
+        }
+        for path in text.split("#[path = \"").skip(1).filter_map(|rest| rest.split('"').next()) {
+            if !path.starts_with("..") || may_have_tests(&file.with_file_name(path))? {
+                return Ok(true);
+            }
+        }
+    }
+    Ok(false)
+}
+
+/// Rewrites rustc's arguments for a lint-only run, which generates no code.
 fn for_clippy(arguments: &[OsString], folder: &Path) -> Vec<OsString> {
     let mut found: Vec<OsString> = Vec::new();
     let mut arguments = arguments.iter().peekable();
@@ -103,7 +132,7 @@ fn for_clippy(arguments: &[OsString], folder: &Path) -> Vec<OsString> {
             arguments.next();
             found.extend([argument.clone(), folder.into()]);
         } else if text.starts_with("--emit=") {
-            found.push("--emit=metadata".into());
+            found.push("--emit=dep-info,metadata".into());
         } else if let Some(wanted) = text.strip_prefix("--json=") {
             // Cargo would mistake clippy's artefact notifications for those of the real build.
             let wanted: Vec<&str> = wanted.split(',').filter(|what| *what != "artifacts").collect();
@@ -126,9 +155,32 @@ mod tests {
         let compiler = "--crate-name wal src/lib.rs --json=diagnostic-rendered-ansi,artifacts \
                         --emit=dep-info,metadata,link -C opt-level=1 --out-dir /t/deps -C \
                         incremental=/t/incremental --extern bytes=/t/deps/libbytes.rmeta";
-        let clippy = "--crate-name wal src/lib.rs --json=diagnostic-rendered-ansi --emit=metadata -C \
+        let clippy = "--crate-name wal src/lib.rs --json=diagnostic-rendered-ansi --emit=dep-info,metadata -C \
                       opt-level=1 --out-dir /t/clippy --extern bytes=/t/deps/libbytes.rmeta -D warnings";
         assert_eq!(for_clippy(&words(compiler), Path::new("/t/clippy")), words(clippy));
+    }
+
+    #[test]
+    fn only_a_target_without_any_test_goes_unlinked() {
+        let dir = std::env::temp_dir().join(format!("etcd-lab-targets-{}", std::process::id()));
+        std::fs::create_dir_all(dir.join("src/a")).unwrap();
+        std::fs::write(dir.join("outside.rs"), "#[test] fn t() {}").unwrap();
+        for (root, module, expected) in [
+            ("mod a;", "fn latest() {}", false),
+            ("mod a;", "#[test] fn t() {}", true),
+            ("mod a;", "#[tokio::test(start_paused = true)] async fn t() {}", true),
+            ("fn main() {}", "#[test] fn t() {}", false),
+            ("#[path = \"../outside.rs\"] mod b;", "", true),
+        ] {
+            std::fs::write(dir.join("src/lib.rs"), root).unwrap();
+            std::fs::write(dir.join("src/a/mod.rs"), module).unwrap();
+            assert_eq!(
+                may_have_tests(&dir.join("src/lib.rs")).unwrap(),
+                expected,
+                "{root} {module}"
+            );
+        }
+        std::fs::remove_dir_all(dir).unwrap();
     }
 
     #[test]

@@ -8,6 +8,7 @@ use std::path::Path;
 use anyhow::{Context, Result, bail};
 use serde_json::Value;
 
+use crate::page::{MODULES, Module};
 use crate::process::{cargo, output};
 use crate::toolchain::TARGET;
 
@@ -52,6 +53,9 @@ const BROWSER_SYS: [&str; 2] = ["js-sys", "web-sys"];
 /// no C.
 const NATIVE_ONLY: [&str; 6] = ["hyper", "lesson", "ring", "rustls", "tokio", "toml"];
 
+/// The modules that have the member and its dependencies in common.
+const SHARING_MODULES: [&str; 3] = ["lab-wasm", "console-wasm", "kube-wasm"];
+
 /// Checks the whole dependency graph and the graphs of the wasm modules.
 ///
 /// # Errors
@@ -61,9 +65,16 @@ pub fn check(root: &Path) -> Result<()> {
     let metadata: Value = serde_json::from_str(&text)?;
     let packages = metadata["packages"].as_array().context("metadata without packages")?;
     let mut findings: Vec<String> = packages.iter().flat_map(package_findings).collect();
-    for package in ["lab-wasm", "console-wasm", "kube-wasm", "jq-wasm", "inspect-wasm", "ui"] {
-        findings.extend(wasm_findings(package, &wasm_graph(root, package)?));
+    let mut shared = BTreeSet::new();
+    for Module { package, .. } in MODULES {
+        let graph = wasm_graph(root, package)?;
+        let names = graph.iter().filter_map(|line| line.split(' ').next()).map(str::to_owned);
+        findings.extend(wasm_findings(package, &names.collect()));
+        if SHARING_MODULES.contains(&package) {
+            shared.extend(graph);
+        }
     }
+    findings.extend(rebuild_findings(&shared));
     findings.extend(key_order_finding(&metadata));
     if !findings.is_empty() {
         bail!("{} findings:\n  {}", findings.len(), findings.join("\n  "));
@@ -114,13 +125,25 @@ fn package_findings(package: &Value) -> Vec<String> {
     found
 }
 
-/// Names of all crates linked into a wasm module, resolved with only that module's features.
+/// All crates linked into a wasm module as `NAME VERSION|FEATURES`, resolved with only that module's features.
 fn wasm_graph(root: &Path, package: &str) -> Result<BTreeSet<String>> {
     let mut command = cargo(root);
     command.args(["tree", "--locked", "--package", package, "--target", TARGET]);
-    command.args(["--edges", "normal", "--prefix", "none", "--format", "{p}"]);
+    command.args(["--edges", "normal,no-proc-macro", "--prefix", "none", "--format", "{p}|{f}"]);
     let lines = output(&mut command)?;
-    Ok(lines.lines().filter_map(|line| line.split(' ').next()).map(str::to_owned).collect())
+    Ok(lines.lines().map(|line| line.trim_end_matches(" (*)").to_owned()).collect())
+}
+
+/// The crates that occur with two sets of features. Only `host` is meant to.
+fn rebuild_findings(graphs: &BTreeSet<String>) -> Vec<String> {
+    let crates = || graphs.iter().filter_map(|line| line.rsplit_once('|'));
+    let twice =
+        crates().zip(crates().skip(1)).filter(|(a, b)| a.0 == b.0 && !a.0.starts_with("host "));
+    twice
+        .map(|((name, one), (_, other))| {
+            format!("the page compiles {name} and its dependants twice: with [{one}] and [{other}]")
+        })
+        .collect()
 }
 
 fn wasm_findings(package: &str, graph: &BTreeSet<String>) -> Vec<String> {
@@ -180,6 +203,13 @@ fn one<'a>(words: &'a [&'a str]) -> (bool, &'a [&'a str]) {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_crate_with_two_feature_sets_is_reported() {
+        let lines = ["a v1|", "a v2|x", "cipher v1|", "cipher v1|alloc", "host v1|", "host v1|k"];
+        let expected = "the page compiles cipher v1 and its dependants twice: with [] and [alloc]";
+        assert_eq!(rebuild_findings(&lines.map(str::to_owned).into()), [expected]);
+    }
 
     #[test]
     fn serde_json_with_preserve_order_is_reported() {

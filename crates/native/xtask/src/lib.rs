@@ -7,8 +7,11 @@
 pub mod axe;
 pub mod bench;
 pub mod browser;
+mod changed;
 pub mod check;
 pub mod compiler;
+pub mod cpu;
+pub mod dependency_cache;
 pub mod deps;
 pub mod package;
 pub mod page;

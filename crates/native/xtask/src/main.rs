@@ -5,6 +5,7 @@ use std::process::ExitCode;
 
 use anyhow::{Context, Result, bail};
 use site::listen::DEFAULT_PORT;
+use xtask::check::Scope;
 use xtask::page::{Purpose, build};
 use xtask::serve::{Options, serve};
 use xtask::workspace::Workspace;
@@ -16,8 +17,11 @@ usage: cargo xtask COMMAND
   serve [--port N] [--release] [--no-open]
                  build the lab and serve it on http://127.0.0.1:8080
   build          release build into dist/, with the size of each part
-  package        the release build as an archive for static hosts, and as an npm package
+  package [--target TRIPLE] [--page DIR]
+                 the site, and the program as an archive, a wheel and npm packages
   test [CRATE]   all checks and tests, including those in a browser; or those of one crate
+  test --changed [COMMIT]
+                 the checks and tests of the changed crates and their dependants
   soak [PART]    the long checks: simulation, lessons, generator, properties, page, firefox,
                  releases, upstream, install
   soak upstream [--suite NAME] [--pairing server|tools] [--test PATTERN] [--jobs N]
@@ -56,10 +60,14 @@ fn command(words: &[&str]) -> Result<()> {
             serve(&Workspace::find()?, options)
         }
         ["build"] => release(&Workspace::find()?),
-        ["package"] => package::package(&Workspace::find()?),
+        ["package", options @ ..] => package::package(&Workspace::find()?, options).map(drop),
         ["pack", file] => package::pack(&Workspace::find()?, Path::new(file)),
-        ["test"] => check::test(&Workspace::find()?, None),
-        ["test", name] => check::test(&Workspace::find()?, Some(name)),
+        ["test"] => check::test(&Workspace::find()?, Scope::All),
+        ["test", "--changed"] => check::test(&Workspace::find()?, Scope::Changed(None)),
+        ["test", "--changed", since] => {
+            check::test(&Workspace::find()?, Scope::Changed(Some(since)))
+        }
+        ["test", name] => check::test(&Workspace::find()?, Scope::Crate(name)),
         ["soak", "upstream", option, ..] if option.starts_with('-') => {
             upstream::upstream(&Workspace::find()?, &words[2..])
         }

@@ -1,55 +1,171 @@
-//! Packaging. `cargo xtask package` builds the release archives, and `pack` builds the page bundle
-//! that `cargo install` embeds in the binary.
+//! `cargo xtask package` builds the page once, embeds it in the program, and has the bundler write
+//! the packages. `pack` builds the page that `cargo install` embeds.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use anyhow::{Context, Result};
-use site::packed::{Compressed, pack as in_one_piece};
+use anyhow::{Context, Result, bail, ensure};
+use site::packed::Compressed;
 
 use crate::page::{Purpose, build, bundler};
-use crate::process::{run, step};
+use crate::process::{apt_install, cargo, exists, may_apt, run, step};
+use crate::toolchain::{ensure_target, host};
 use crate::workspace::{Workspace, files_below};
 
-/// Packages a release build as an archive for static hosts and as an npm package.
+/// Gives the build script of `etcd-lab` a page to embed.
+const PACKED_PAGE_VARIABLE: &str = "ETCD_LAB_PACKED_PAGE";
+
+/// A target and its names in the package managers.
+#[derive(Clone, Copy, Debug)]
+pub struct Platform {
+    pub target: &'static str,
+    /// Node's `process.platform` and `process.arch`.
+    pub npm: &'static str,
+    /// The wheel's platform tags, separated by dots.
+    pub wheel: &'static str,
+}
+
+const fn platform(target: &'static str, npm: &'static str, wheel: &'static str) -> Platform {
+    Platform { target, npm, wheel }
+}
+
+/// A static musl program runs on any Linux. One that uses glibc needs its builder's version, so its
+/// wheel claims no compatibility.
+pub const PLATFORMS: [Platform; 8] = [
+    platform("x86_64-unknown-linux-musl", "linux-x64", "manylinux2014_x86_64.musllinux_1_1_x86_64"),
+    platform(
+        "aarch64-unknown-linux-musl",
+        "linux-arm64",
+        "manylinux2014_aarch64.musllinux_1_1_aarch64",
+    ),
+    platform("x86_64-unknown-linux-gnu", "linux-x64", "linux_x86_64"),
+    platform("aarch64-unknown-linux-gnu", "linux-arm64", "linux_aarch64"),
+    platform("x86_64-apple-darwin", "darwin-x64", "macosx_10_12_x86_64"),
+    platform("aarch64-apple-darwin", "darwin-arm64", "macosx_11_0_arm64"),
+    platform("x86_64-pc-windows-msvc", "win32-x64", "win_amd64"),
+    platform("x86_64-pc-windows-gnu", "win32-x64", "win_amd64"),
+];
+
+/// The version in the packages' names.
+pub const VERSION: &str = env!("CARGO_PKG_VERSION");
+
+impl Platform {
+    /// # Errors
+    /// Lists the known targets.
+    pub fn named(target: &str) -> Result<Platform> {
+        PLATFORMS.into_iter().find(|platform| platform.target == target).with_context(|| {
+            let known = PLATFORMS.map(|platform| platform.target).join(", ");
+            format!("there are no packages for `{target}`; the targets are {known}")
+        })
+    }
+
+    pub fn program(&self) -> &'static str {
+        if self.target.contains("windows") { "etcd-lab.exe" } else { "etcd-lab" }
+    }
+
+    /// The name that cargo-binstall expects of the archive and of the directory in it.
+    pub fn archive_stem(&self) -> String {
+        format!("etcd-lab-{}-v{VERSION}", self.target)
+    }
+
+    pub fn wheel_file(&self) -> String {
+        format!("etcd_lab-{VERSION}-py3-none-{}.whl", self.wheel)
+    }
+
+    pub fn npm_file(&self) -> String {
+        format!("etcd-lab-{}-{VERSION}.tgz", self.npm)
+    }
+}
+
+/// Writes all packages into [`directory`]. Returns the platform of the program, unless this machine
+/// is none of [`PLATFORMS`] and only the page was packaged.
 ///
 /// # Errors
-/// The first step that fails.
-pub fn package(workspace: &Workspace) -> Result<()> {
-    let page = workspace.scratch("packaged");
-    build(workspace, Purpose::Release, &page)?;
-    let out = folder(workspace);
-    step("packages", || {
-        let mut command = Command::new(bundler(workspace, Purpose::Release)?);
-        run(command.arg("package").args([&page, &out]).current_dir(&workspace.root))
-    })
+/// A bad option, or the first step that fails.
+pub fn package(workspace: &Workspace, options: &[&str]) -> Result<Option<Platform>> {
+    let mut platform = None;
+    let mut given_page = None;
+    let words: Vec<&str> = options
+        .iter()
+        .flat_map(|word| word.splitn(if word.starts_with("--") { 2 } else { 1 }, '='))
+        .collect();
+    for option in words.chunks(2) {
+        match option {
+            ["--target", target] => platform = Some(Platform::named(target)?),
+            ["--page", dir] => {
+                let is_page = Path::new(dir).join("index.html.gz").is_file();
+                ensure!(is_page, "{dir} is not a page that `cargo xtask build` wrote");
+                given_page = Some(std::path::absolute(dir)?);
+            }
+            _ => bail!("package takes --target TRIPLE and --page DIR, not `{}`", option.join(" ")),
+        }
+    }
+    if platform.is_none() {
+        let own = Platform::named(&default_target(&workspace.root)?);
+        platform = own.inspect_err(|error| println!("   only the page is packaged: {error}")).ok();
+    }
+    let page = given_page.clone().unwrap_or_else(|| workspace.scratch("release"));
+    if given_page.is_none() {
+        build(workspace, Purpose::Release, &page)?;
+    }
+    let mut command = Command::new(bundler(workspace, Purpose::Release)?);
+    command.arg("package").arg(&page).arg(directory(workspace)).current_dir(&workspace.root);
+    if let Some(platform) = platform {
+        let title = format!("etcd-lab for {}", platform.target);
+        command.arg(platform.target).arg(step(&title, || program(workspace, platform, &page))?);
+    }
+    step("packages", || run(&mut command)).map(|()| platform)
+}
+
+/// This machine's target, with musl in place of glibc if its C compiler can be had.
+fn default_target(root: &Path) -> Result<String> {
+    let host = host(root)?;
+    let Some(architecture) = host.strip_suffix("-linux-gnu") else { return Ok(host) };
+    if exists("musl-gcc") || may_apt() && apt_install(&["musl-tools"]).is_ok() {
+        return Ok(format!("{architecture}-linux-musl"));
+    }
+    println!(
+        "   without musl-gcc (Debian: musl-tools), the program needs this system's glibc or a newer \
+         one, and there is no Containerfile"
+    );
+    Ok(host)
+}
+
+/// Builds `etcd-lab` with the page in it, and returns its path.
+fn program(workspace: &Workspace, platform: Platform, page: &Path) -> Result<PathBuf> {
+    ensure_target(&workspace.root, platform.target)?;
+    let packed = workspace.scratch("page.packed");
+    write_packed(page, &packed)?;
+    let mut command = cargo(&workspace.root);
+    command.args(["build", "--release", "--locked", "--package", "etcd-lab"]);
+    run(command.args(["--target", platform.target]).env(PACKED_PAGE_VARIABLE, packed))?;
+    Ok(workspace.target.join(platform.target).join("release").join(platform.program()))
 }
 
 /// The output directory of the packages.
-fn folder(workspace: &Workspace) -> PathBuf {
+pub fn directory(workspace: &Workspace) -> PathBuf {
     workspace.target.join("packages")
 }
 
-/// The path of the npm package.
-pub fn npm_archive(workspace: &Workspace) -> PathBuf {
-    folder(workspace).join(format!("etcd-lab-{}.tgz", env!("CARGO_PKG_VERSION")))
-}
-
-/// Writes the page as a single file, for the build script of `etcd-lab`.
+/// Builds the page and writes it as a single file, for the build script of `etcd-lab`.
 ///
 /// # Errors
 /// The first step that fails.
 pub fn pack(workspace: &Workspace, file: &Path) -> Result<()> {
     let page = workspace.scratch("packed");
     build(workspace, Purpose::Install, &page)?;
+    write_packed(&page, file)
+}
+
+fn write_packed(page: &Path, file: &Path) -> Result<()> {
     let mut files = Compressed::new();
-    for path in files_below(&page)? {
-        let name = path.strip_prefix(&page)?.to_string_lossy().replace('\\', "/");
+    for path in files_below(page)? {
+        let name = path.strip_prefix(page)?.to_string_lossy().replace('\\', "/");
         if let Some(name) = name.strip_suffix(".gz") {
             files.insert(name.to_owned(), fs::read(&path)?);
         }
     }
-    fs::write(file, in_one_piece(&files))
+    fs::write(file, site::packed::pack(&files))
         .with_context(|| format!("cannot write {}", file.display()))
 }

@@ -1,7 +1,8 @@
 //! The web build: the page's wasm modules, how each is compiled, and running the bundler.
 //!
-//! The UI module and the cluster's modules are compiled by separate cargo calls. In a single call
-//! cargo would unify their features, and the UI's `getrandom/js` would leak into `lab.wasm`.
+//! Each module is compiled by its own cargo call. In a single call cargo would unify their features:
+//! `console.wasm` would contain Kubernetes, and the UI's `getrandom/js` would leak into `lab.wasm`.
+//! `cargo xtask deps` checks that the modules still share the crates that they have in common.
 //!
 //! The release profile `web` optimises the hot path of messages and log entries for speed, and the
 //! rest (commands, printers, the shell) for size. All modules use 128-bit SIMD, mostly for hashes.
@@ -10,14 +11,13 @@
 use std::env::consts::EXE_SUFFIX;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Command, Stdio};
 use std::time::Duration;
 
-use anyhow::Result;
+use anyhow::{Result, ensure};
 
-use crate::compiler;
-use crate::process::{cargo, run, step};
-use crate::toolchain::{TARGET, Toolchain, ensure_wasm};
+use crate::process::{JSON_MESSAGES, cargo, finish, output, run, step};
+use crate::toolchain::{TARGET, ensure_target};
 use crate::workspace::Workspace;
 
 /// The purpose of a page build.
@@ -25,11 +25,11 @@ use crate::workspace::Workspace;
 pub enum Purpose {
     /// `cargo xtask serve`: quick to build, and uncompressed because it is served on loopback.
     Serve,
-    /// The browser tests: a development build, served as a static host would serve it.
+    /// The browser tests: the files of the release build, some of them compressed less.
     Test,
     /// The release build for static hosts.
     Release,
-    /// The page that `cargo install` embeds: nothing from npm, and only one compressed encoding.
+    /// The page that `cargo install` embeds: the release build with only one compressed encoding.
     Install,
 }
 
@@ -50,13 +50,13 @@ impl Purpose {
     }
 
     /// Whether this is an optimised build, which is small and fast but takes minutes.
-    pub fn is_for_visitors(self) -> bool {
-        matches!(self, Purpose::Release | Purpose::Install)
+    pub fn is_optimised(self) -> bool {
+        self != Purpose::Serve
     }
 
     /// The cargo profile of the modules, and its directory name under the target directory.
     fn profile(self) -> (&'static str, &'static str) {
-        if self.is_for_visitors() { ("web", "web") } else { ("dev", "debug") }
+        if self.is_optimised() { ("web", "web") } else { ("dev", "debug") }
     }
 }
 
@@ -114,40 +114,8 @@ pub const MODULES: [Module; 6] = [
 /// tab-separated columns are the name and the raw, gzip and brotli bytes.
 pub const SIZES: &str = "sizes.tsv";
 
-/// Crates that must be optimised for simulations, but not for interactive use.
-const MEMBERS: [&str; 14] = [
-    "actor",
-    "executor",
-    "member-config",
-    "auth",
-    "bolt",
-    "cluster",
-    "history",
-    "judge",
-    "lab",
-    "member",
-    "mvcc",
-    "proto",
-    "v2store",
-    "wal",
-];
-
-/// The crates in which the Kubernetes programs spend most of their time.
-const PROGRAMS: [&str; 9] =
-    ["certs", "client-go", "controllers", "golang", "kubelet", "machine", "posix", "prost", "host"];
-
-/// Turns off the parts of the `dev` profile that native tests need but that would only slow the
-/// page.
-const PAGE_PROFILE_OVERRIDES: [(&str, &str); 3] = [
-    ("CARGO_PROFILE_DEV_DEBUG", "false"),
-    ("CARGO_PROFILE_DEV_DEBUG_ASSERTIONS", "false"),
-    ("CARGO_PROFILE_DEV_OVERFLOW_CHECKS", "false"),
-];
-
-/// An installed page is served on loopback, where size matters less than the wait for `cargo
-/// install`. The crates on the hot path keep their own optimisation level.
-const INSTALL_PROFILE_OVERRIDES: [(&str, &str); 2] =
-    [("CARGO_PROFILE_WEB_LTO", "off"), ("CARGO_PROFILE_WEB_OPT_LEVEL", "1")];
+/// Overrides the `dev` profile for `cargo xtask serve`.
+const SERVE_PROFILE: &str = "web/serve.toml";
 
 impl Module {
     /// The files that the page fetches for this module.
@@ -173,65 +141,48 @@ impl Module {
     }
 }
 
-/// The modules of each cargo call, in order.
-///
-/// A test build needs no module early, so it groups them and cargo compiles them in parallel.
-/// Multi-instance modules stay separate from the UI module to avoid feature unification.
-fn calls(purpose: Purpose) -> Vec<Vec<Module>> {
-    let modules = MODULES.into_iter().filter(|module| !module.is_deferred(purpose));
-    if purpose != Purpose::Test {
-        return modules.map(|module| vec![module]).collect();
-    }
-    let (many, one) = modules.partition(|module| module.glue == Some(Glue::Factory));
-    vec![many, one]
+/// Compiles a module and returns cargo's JSON messages.
+fn compile(workspace: &Workspace, module: &Module, purpose: Purpose) -> Result<String> {
+    let command = |format: &str| {
+        let mut command = cargo(&workspace.root);
+        command.args(["rustc", format, "--locked", "--lib", "--crate-type=cdylib"]);
+        command.args(["--package", module.package, "--target", TARGET]);
+        command.args(["--profile", purpose.profile().0]);
+        if !purpose.is_optimised() {
+            command.args(["--config", SERVE_PROFILE]);
+        } else if module.is_split() {
+            // The splitter needs the relocations to find the references between symbols.
+            command.args(["--features=split", "--", "-Clink-arg=--emit-relocs"]);
+        }
+        command
+    };
+    step(&format!("compile {}", module.file), || {
+        let messages = output(&mut command(JSON_MESSAGES))?;
+        if purpose == Purpose::Test {
+            // `-D warnings` would need artefacts of its own. Cargo repeats the warnings of these.
+            let repeated = finish(command("--quiet").stderr(Stdio::piped()))?;
+            ensure!(repeated.stderr.is_empty(), "the compiler has printed warnings");
+        }
+        Ok(messages)
+    })
 }
 
-/// Compiles these modules in one cargo call.
-fn compile(
-    modules: &[Module],
-    toolchain: Toolchain,
+/// Compiles the modules that are not deferred, and returns cargo's JSON messages.
+pub(crate) fn compile_all(workspace: &Workspace, purpose: Purpose) -> Result<String> {
+    ensure_target(&workspace.root, TARGET)?;
+    let modules = MODULES.iter().filter(|module| !module.is_deferred(purpose));
+    modules.map(|module| compile(workspace, module, purpose)).collect()
+}
+
+/// Assembles the compiled modules into `dir`, replacing its contents.
+pub(crate) fn bundle(
     workspace: &Workspace,
+    bundler: &Path,
     purpose: Purpose,
+    dir: &Path,
 ) -> Result<()> {
-    let (profile, _) = purpose.profile();
-    let files: Vec<&str> = modules.iter().map(|module| module.file).collect();
-    step(&format!("{} (profile {profile})", files.join(", ")), || {
-        let is_split = purpose.is_for_visitors() && modules.iter().any(|module| module.is_split());
-        let verb = if is_split { "rustc" } else { "build" };
-        let mut command = toolchain.cargo(&workspace.root, verb);
-        if !purpose.is_for_visitors() {
-            command.envs(PAGE_PROFILE_OVERRIDES);
-        }
-        let level = |package: &str, level: u8| {
-            ["--config".into(), format!("profile.dev.package.{package}.opt-level={level}")]
-        };
-        match purpose {
-            // Starting a Kubernetes cluster is CPU-heavy, and only its users wait for this module
-            // to build.
-            Purpose::Serve if modules.iter().any(|module| module.package == "kube-wasm") => {
-                command.args(MEMBERS.iter().chain(&PROGRAMS).flat_map(|name| level(name, 1)));
-            }
-            // Even unoptimised, a cluster needs only milliseconds of CPU per second of real time.
-            Purpose::Serve => {
-                command.args(MEMBERS.iter().flat_map(|name| level(name, 0)));
-            }
-            Purpose::Test => {
-                command.args(MEMBERS.iter().chain(&["ui"]).flat_map(|name| level(name, 1)));
-                if toolchain == Toolchain::Native {
-                    command.envs(compiler::environment(workspace)?);
-                }
-            }
-            Purpose::Install if !is_split => drop(command.envs(INSTALL_PROFILE_OVERRIDES)),
-            _ => {}
-        }
-        command.args(modules.iter().flat_map(|module| ["--package", module.package]));
-        command.args(["--locked", "--profile", profile]);
-        if is_split {
-            // The splitter needs the relocations to find the references between symbols.
-            command.args(["--features", "split", "--lib", "--crate-type", "cdylib"]);
-            command.args(["--", "-C", "link-arg=--emit-relocs"]);
-        }
-        run(&mut command)
+    step("bundle the page", || {
+        run(Command::new(bundler).arg(purpose.name()).arg(dir).current_dir(&workspace.root))
     })
 }
 
@@ -239,32 +190,19 @@ fn compile(
 ///
 /// # Errors
 /// The first step that fails. Compiled artefacts are kept.
-pub fn build(workspace: &Workspace, purpose: Purpose, dir: &Path) -> Result<Toolchain> {
-    let toolchain = step("wasm target", || ensure_wasm(&workspace.root))?;
-    if purpose == Purpose::Test && toolchain != Toolchain::Native {
-        println!("   clippy is left out: Debian's compiler for wasm brings none of its version");
-    }
-    let bundler = step("bundler", || bundler(workspace, purpose))?;
-    for modules in calls(purpose) {
-        compile(&modules, toolchain, workspace, purpose)?;
-    }
-    run(Command::new(bundler).arg(purpose.name()).arg(dir).current_dir(&workspace.root))?;
-    Ok(toolchain)
+pub fn build(workspace: &Workspace, purpose: Purpose, dir: &Path) -> Result<()> {
+    let bundler = bundler(workspace, purpose)?;
+    compile_all(workspace, purpose)?;
+    bundle(workspace, &bundler, purpose, dir)
 }
 
 /// Builds a deferred module and adds it to a page that is already being served.
 ///
 /// # Errors
 /// When it cannot be compiled.
-pub fn add(
-    workspace: &Workspace,
-    toolchain: Toolchain,
-    module: &Module,
-    purpose: Purpose,
-    dir: &Path,
-) -> Result<()> {
-    compile(&[*module], toolchain, workspace, purpose)?;
-    let mut command = Command::new(bundler_path(workspace, purpose));
+pub fn add(workspace: &Workspace, module: &Module, dir: &Path) -> Result<()> {
+    compile(workspace, module, Purpose::Serve)?;
+    let mut command = Command::new(bundler_path(workspace, Purpose::Serve));
     run(command.arg(module.file).arg(dir).current_dir(&workspace.root))
 }
 
@@ -274,25 +212,31 @@ pub fn add(
 /// When cargo fails.
 pub fn bundler(workspace: &Workspace, purpose: Purpose) -> Result<PathBuf> {
     let mut command = cargo(&workspace.root);
-    command.args(["build", "--locked", "--package", "bundle"]);
-    match purpose {
-        Purpose::Serve => {}
-        Purpose::Test => drop(command.args(["--features", "twins"])),
-        Purpose::Release | Purpose::Install => drop(command.args(["--features", "twins,split"])),
-    }
-    if purpose == Purpose::Test {
-        command.envs(compiler::environment(workspace)?);
-    }
-    // Cargo writes the bundler to the same path whatever its features are. Each purpose keeps a
-    // copy, made under a lock, so that `build` and `test` can run side by side.
+    command.args(["build", "--locked", "--package", "bundle", "--features"]).arg(match purpose {
+        Purpose::Serve => "",
+        Purpose::Install => "optimised",
+        Purpose::Test | Purpose::Release => "release",
+    });
+    Ok(keep_bundler(workspace, purpose, || step("compile the bundler", || run(&mut command)))?.1)
+}
+
+/// Runs a build that includes the bundler, and also returns the path of a copy of it.
+///
+/// Cargo writes the bundler to the same path whatever its features are. Each purpose keeps a copy,
+/// made under a lock, so that `serve` and `test` can run side by side.
+pub(crate) fn keep_bundler<T>(
+    workspace: &Workspace,
+    purpose: Purpose,
+    build: impl FnOnce() -> Result<T>,
+) -> Result<(T, PathBuf)> {
     let copy = bundler_path(workspace, purpose);
     fs::create_dir_all(workspace.scratch(""))?;
     let lock = fs::File::create(workspace.scratch("bundler.lock"))?;
     lock.lock()?;
-    run(&mut command)?;
+    let built = build()?;
     let _ = fs::remove_file(&copy);
     fs::copy(workspace.target.join("debug").join(format!("bundle{EXE_SUFFIX}")), &copy)?;
-    Ok(copy)
+    Ok((built, copy))
 }
 
 fn bundler_path(workspace: &Workspace, purpose: Purpose) -> PathBuf {

@@ -1,19 +1,58 @@
-//! Runs other programs and prints progress.
+//! Runs other programs and prints their progress and cost.
 
+use std::cell::Cell;
+use std::io::{self, Read};
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::{Command, Output, Stdio};
 use std::sync::{Mutex, PoisonError};
 use std::time::Instant;
 
 use anyhow::{Context, Result, bail};
 
-/// Titles and durations in seconds of the finished steps.
-static STEPS: Mutex<Vec<(String, f64)>> = Mutex::new(Vec::new());
+use crate::cpu;
 
-/// One line per step with its duration, including nested steps.
-pub fn step_times() -> String {
-    let steps = STEPS.lock().unwrap_or_else(PoisonError::into_inner);
-    steps.iter().map(|(title, seconds)| format!("{seconds:>8.1} s  {title}\n")).collect()
+/// Makes cargo list its artefacts on standard output, and print diagnostics as usual.
+pub const JSON_MESSAGES: &str = "--message-format=json-render-diagnostics";
+
+/// The time that a piece of work took.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Cost {
+    pub wall_s: f64,
+    /// Of the programs that it ran, without those of nested steps.
+    pub cpu_s: f64,
+}
+
+static STEPS: Mutex<Vec<(String, Cost)>> = Mutex::new(Vec::new());
+
+thread_local! {
+    /// The CPU seconds of the programs that this thread's current step has run.
+    static STEP_CPU_S: Cell<f64> = const { Cell::new(0.0) };
+}
+
+/// The table of all finished steps, most expensive first, with the total since `start`.
+pub fn step_times(start: Instant) -> String {
+    let steps = STEPS.lock().unwrap_or_else(PoisonError::into_inner).clone();
+    table(steps, Cost { wall_s: start.elapsed().as_secs_f64(), cpu_s: cpu::total_s() })
+}
+
+fn table(mut steps: Vec<(String, Cost)>, total: Cost) -> String {
+    steps.sort_by(|a, b| b.1.cpu_s.total_cmp(&a.1.cpu_s));
+    let rest_s = total.cpu_s - steps.iter().map(|(_, cost)| cost.cpu_s).sum::<f64>();
+    let row =
+        |title: &str, cost: &Cost| format!("{:>8.1} {:>8.1}  {title}", cost.cpu_s, cost.wall_s);
+    let rows: String = steps.iter().map(|(title, cost)| row(title, cost) + "\n").collect();
+    let total = row("total", &total);
+    format!("   CPU s   wall s\n{rows}{rest_s:>8.1}           compiling and running xtask\n{total}")
+}
+
+/// Does some work and adds its cost to [`step_times`].
+pub fn measured<T>(title: &str, work: impl FnOnce() -> T) -> (T, Cost) {
+    let start = Instant::now();
+    let outer_s = STEP_CPU_S.take();
+    let result = work();
+    let cost = Cost { wall_s: start.elapsed().as_secs_f64(), cpu_s: STEP_CPU_S.replace(outer_s) };
+    STEPS.lock().unwrap_or_else(PoisonError::into_inner).push((title.to_owned(), cost));
+    (result, cost)
 }
 
 /// Runs a step under a heading and prints its duration, even if it fails.
@@ -22,20 +61,48 @@ pub fn step_times() -> String {
 /// The step's error, with the title as context.
 pub fn step<T>(title: &str, work: impl FnOnce() -> Result<T>) -> Result<T> {
     println!("\n== {title}");
-    let start = Instant::now();
-    let result = work();
+    let (result, cost) = measured(title, work);
     let verdict = if result.is_ok() { "done" } else { "FAILED" };
-    let seconds = start.elapsed().as_secs_f64();
-    println!("== {title}: {verdict} in {seconds:.1} s");
-    STEPS.lock().unwrap_or_else(PoisonError::into_inner).push((title.to_owned(), seconds));
+    println!("== {title}: {verdict} in {:.1} s", cost.wall_s);
     result.with_context(|| format!("step failed: {title}"))
+}
+
+/// Runs a program to its end, reads those of its streams that are piped, and adds its CPU time to the
+/// current step.
+///
+/// # Errors
+/// When it cannot be started.
+pub fn finish(command: &mut Command) -> Result<Output> {
+    fn read(stream: Option<impl Read>) -> io::Result<Vec<u8>> {
+        let mut bytes = Vec::new();
+        stream.map_or(Ok(0), |mut stream| stream.read_to_end(&mut bytes)).map(|_| bytes)
+    }
+    let mut child = command.spawn().with_context(|| format!("cannot start {}", shown(command)))?;
+    let stderr = child.stderr.take();
+    let stderr = std::thread::spawn(|| read(stderr));
+    let stdout = read(child.stdout.take())?;
+    let (status, cpu_s) = cpu::wait(child)?;
+    STEP_CPU_S.set(STEP_CPU_S.get() + cpu_s);
+    Ok(Output { status, stdout, stderr: stderr.join().expect("reading does not panic")? })
 }
 
 /// The cargo that runs this xtask, to be started in the workspace root.
 pub fn cargo(root: &Path) -> Command {
     let mut command = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     command.current_dir(root);
+    without_package_variables(&mut command);
     command
+}
+
+/// Removes the variables in which `cargo run` describes xtask. Some build scripts watch them, so they
+/// would run again in each checkout and after each direct call of cargo.
+pub fn without_package_variables(command: &mut Command) {
+    for (name, _) in std::env::vars_os() {
+        if ["CARGO_PKG_", "CARGO_MANIFEST_"].iter().any(|it| name.to_string_lossy().starts_with(it))
+        {
+            command.env_remove(name);
+        }
+    }
 }
 
 /// Runs a program with its output on the terminal.
@@ -44,7 +111,7 @@ pub fn cargo(root: &Path) -> Command {
 /// When it cannot be started or does not succeed.
 pub fn run(command: &mut Command) -> Result<()> {
     println!("   $ {}", shown(command));
-    let status = command.status().with_context(|| format!("cannot start {}", shown(command)))?;
+    let status = finish(command)?.status;
     if !status.success() {
         bail!("`{}` ended with {status}", shown(command));
     }
@@ -56,10 +123,7 @@ pub fn run(command: &mut Command) -> Result<()> {
 /// # Errors
 /// When it cannot be started or does not succeed; its standard error is shown.
 pub fn output(command: &mut Command) -> Result<String> {
-    let out = command
-        .stderr(Stdio::inherit())
-        .output()
-        .with_context(|| format!("cannot start {}", shown(command)))?;
+    let out = finish(command.stdin(Stdio::null()).stdout(Stdio::piped()))?;
     if !out.status.success() {
         bail!("`{}` ended with {}", shown(command), out.status);
     }
@@ -113,4 +177,26 @@ fn shown(command: &Command) -> String {
         .collect();
     let program = words[0].rsplit('/').next().unwrap_or(&words[0]).to_owned();
     std::iter::once(program).chain(words.into_iter().skip(1)).collect::<Vec<_>>().join(" ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_rows_add_up_to_the_total() {
+        let cost = |cpu_s| Cost { wall_s: 1.0, cpu_s };
+        let text = table(vec![("a".into(), cost(2.0)), ("b".into(), cost(5.0))], cost(10.0));
+        let cpu: Vec<_> = text.lines().filter_map(|line| line.split_whitespace().next()).collect();
+        assert_eq!(cpu, ["CPU", "5.0", "2.0", "3.0", "10.0"]);
+    }
+
+    #[cfg(unix)]
+    #[test]
+    fn a_program_counts_only_for_the_innermost_step() {
+        let script = "i=0; while [ $i -lt 20000 ]; do i=$((i+1)); done; exit 3";
+        let work = || finish(Command::new("sh").args(["-c", script])).unwrap().status.code();
+        let ((status, inner), outer) = measured("outer", || measured("inner", work));
+        assert_eq!((status, inner.cpu_s > 0.0, outer.cpu_s), (Some(3), true, 0.0));
+    }
 }

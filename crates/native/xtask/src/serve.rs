@@ -29,7 +29,7 @@ pub fn serve(workspace: &Workspace, options: Options) -> Result<()> {
     println!("Building the lab; the first time takes some minutes, then some seconds.");
     let dir =
         workspace.scratch(if options.purpose == Purpose::Serve { "serve" } else { "release" });
-    let toolchain = build(workspace, options.purpose, &dir)?;
+    build(workspace, options.purpose, &dir)?;
     let pages = Folder::new(dir.clone());
     let later = || MODULES.iter().filter(|module| module.is_deferred(options.purpose));
     for module in later() {
@@ -47,8 +47,10 @@ pub fn serve(workspace: &Workspace, options: Options) -> Result<()> {
         open_browser(&url);
     }
     for module in later() {
-        if let Err(error) = add(workspace, toolchain, module, options.purpose, &dir) {
+        if let Err(error) = add(workspace, module, &dir) {
             println!("{} is missing, and the page says so: {error:#}", module.file);
+        } else {
+            println!("{} is ready after {:.1} s.", module.file, start.elapsed().as_secs_f64());
         }
         module.files().iter().for_each(|file| pages.arrived(file));
     }

@@ -7,10 +7,13 @@ use std::process::Command;
 
 use anyhow::{Context, Result, bail};
 
-use crate::check::{DIST_VARIABLE, GENERATOR, ONE_OF_VARIABLE};
+use crate::check::{DIST_VARIABLE, ONE_OF_VARIABLE};
 use crate::compiler::environment;
-use crate::page::{Purpose, build};
+use crate::package::VERSION;
+use crate::page::{MODULES, Purpose, build};
 use crate::process::{cargo, exists, output, run, step, step_times, which};
+use crate::suite::{ALL_PACKAGES, GENERATOR};
+use crate::toolchain::{TARGET, ensure_target};
 use crate::upstream::programs::{REAL_ETCD_VARIABLE, build_etcd};
 use crate::workspace::{Crate, Workspace, crates};
 use crate::{axe, browser, package, real_clients, upstream};
@@ -35,7 +38,7 @@ const PROPERTY_CASES: &str = "5000";
 type Part = fn(&Workspace) -> Result<()>;
 
 /// Every part's name, description and function.
-const PARTS: [(&str, &str, Part); 12] = [
+const PARTS: [(&str, &str, Part); 13] = [
     (
         "simulation",
         "fixed and fresh seeds under all checkers, also on machines and with Kubernetes",
@@ -48,6 +51,7 @@ const PARTS: [(&str, &str, Part); 12] = [
     ),
     ("kills", "kill -9 of real processes under load, 100 times", kills),
     ("generator", "the generator of the protobuf code", generator),
+    ("wasm-lints", "clippy on the few lines that only the wasm target compiles", wasm_lints),
     ("properties", "many cases of each property test", properties),
     ("page", "all browser tests on the release build, with every lesson and recording", page),
     ("firefox", "the smoke tests in Firefox", firefox),
@@ -65,7 +69,7 @@ const PARTS: [(&str, &str, Part); 12] = [
         "a real control plane on three members, and envtest",
         real_clients::kubernetes,
     ),
-    ("install", "the installed program and the npm package, in a browser", install),
+    ("install", "`cargo install` and every package, outside the checkout", install),
 ];
 
 /// Runs the named parts, or all of them.
@@ -73,6 +77,7 @@ const PARTS: [(&str, &str, Part); 12] = [
 /// # Errors
 /// The first part that fails, or an unknown name.
 pub fn soak(workspace: &Workspace, names: &[&str]) -> Result<()> {
+    let start = std::time::Instant::now();
     for name in names {
         if !PARTS.iter().any(|(known, ..)| known == name) {
             let known: Vec<_> =
@@ -85,7 +90,7 @@ pub fn soak(workspace: &Workspace, names: &[&str]) -> Result<()> {
             step(&format!("{name}: {what}"), || part(workspace))?;
         }
     }
-    println!("\nThe steps:\n{}", step_times());
+    println!("\n{}", step_times(start));
     Ok(())
 }
 
@@ -116,7 +121,7 @@ fn fresh_seeds(commit: &str) -> Result<String> {
     Ok(format!("{first}..{}", first + FRESH_SEEDS - 1))
 }
 
-/// `cargo xtask test` proves only a share of the Kubernetes lessons, and one solution of each scenario.
+/// `cargo xtask test` proves every lesson, but only one solution of each scenario.
 fn lessons(workspace: &Workspace) -> Result<()> {
     let mut command = cargo(&workspace.root);
     run(command.args([
@@ -149,6 +154,23 @@ fn generator(workspace: &Workspace) -> Result<()> {
     run(tests.args(["test", "--locked", "--package", GENERATOR]))
 }
 
+/// `cargo xtask test` lints the same crates natively.
+fn wasm_lints(workspace: &Workspace) -> Result<()> {
+    ensure_target(&workspace.root, TARGET)?;
+    let mut clippy = cargo(&workspace.root);
+    clippy.args(["clippy", "--locked", "--target", TARGET, "--features=ui/split", "--no-deps"]);
+    clippy.args(MODULES.iter().flat_map(|module| ["--package", module.package]));
+    run(clippy.args(["--", "-D", "warnings"]))
+}
+
+/// The command that runs a test binary of `tests/`, with the artefacts of `cargo xtask test`.
+fn cross_crate_tests(workspace: &Workspace, binary: &str) -> Result<Command> {
+    let mut command = cargo(&workspace.root);
+    command.args(["test", "--locked", "--test", binary]).args(ALL_PACKAGES);
+    command.args(["--", "--test-threads=1", "--nocapture"]).envs(environment(workspace)?);
+    Ok(command)
+}
+
 /// Compiles only crates with property tests, because an optimised build of the others would take
 /// longer than running all cases.
 fn properties(workspace: &Workspace) -> Result<()> {
@@ -170,15 +192,12 @@ fn with_properties(root: &Path) -> Result<Vec<Crate>> {
 /// Runs all browser tests on the release build, without sampling.
 fn page(workspace: &Workspace) -> Result<()> {
     browser::ensure()?;
-    let page = workspace.scratch("visitors");
+    let page = workspace.scratch("release");
     build(workspace, Purpose::Release, &page)?;
     let mut env = vec![(DIST_VARIABLE, page.into_os_string()), (ONE_OF_VARIABLE, "1".into())];
     let axe = axe::find_or_fetch(&workspace.scratch("axe"))?;
     env.extend(axe.map(|script| (axe::VARIABLE, script.into_os_string())));
-    let mut command = cargo(&workspace.root);
-    command.args(["test", "--locked", "--package", "etcd-lab-tests", "--test", "browser", "--"]);
-    command.args(["--test-threads=1", "--nocapture"]);
-    run(command.envs(env).envs(environment(workspace)?))
+    run(cross_crate_tests(workspace, "browser")?.envs(env))
 }
 
 /// The browser tests that also run in Firefox. The others need Chromium's DevTools protocol, or add
@@ -200,11 +219,11 @@ fn firefox(workspace: &Workspace) -> Result<()> {
     };
     let page = workspace.scratch("test");
     build(workspace, Purpose::Test, &page)?;
-    let mut command = cargo(&workspace.root);
-    command.args(["test", "--locked", "--package", "etcd-lab-tests", "--test", "browser", "--"]);
-    command.arg("--test-threads=1").args(SMOKE_TESTS);
-    command.env(DIST_VARIABLE, page).env(browser::GECKODRIVER_VARIABLE, driver);
-    run(command.envs(environment(workspace)?))
+    let mut command = cross_crate_tests(workspace, "browser")?;
+    run(command
+        .args(SMOKE_TESTS)
+        .env(DIST_VARIABLE, page)
+        .env(browser::GECKODRIVER_VARIABLE, driver))
 }
 
 /// etcd releases that distributions do not package. They are built from source if `go` is
@@ -219,11 +238,7 @@ fn releases(workspace: &Workspace) -> Result<()> {
     }
     for release in BUILT_RELEASES {
         let etcd = build_etcd(workspace, release)?;
-        let mut command = cargo(&workspace.root);
-        command.args(["test", "--locked", "--package", "etcd-lab-tests", "--test", "native"]);
-        command.args(["--", "--test-threads=1", "--nocapture", "real_"]);
-        command.envs(environment(workspace)?);
-        run(command.env(REAL_ETCD_VARIABLE, etcd))?;
+        run(cross_crate_tests(workspace, "native")?.arg("real_").env(REAL_ETCD_VARIABLE, etcd))?;
     }
     Ok(())
 }
@@ -231,23 +246,53 @@ fn releases(workspace: &Workspace) -> Result<()> {
 /// Set by the checkout's `.cargo/config.toml`.
 const CHECKOUT_VARIABLE: &str = "ETCD_LAB_CHECKOUT";
 
-/// Installs the last commit as the README describes, and runs the `installed` tests on the result.
+/// Installs the last commit with cargo and the checkout's packages with their own tools, and runs the
+/// `installed` tests on the results.
 fn install(workspace: &Workspace) -> Result<()> {
-    if !exists("npm") {
-        bail!("npm is not installed, and one of the two packages is npm's: please install Node.js");
+    if let Some(tool) = ["npm", "python3", "tar"].into_iter().find(|tool| !exists(tool)) {
+        bail!("{tool} is not installed, and one of the packages needs it");
     }
     browser::ensure()?;
-    let root = &workspace.root;
-    let folder = workspace.scratch("installed");
-    let _ = fs::remove_dir_all(&folder);
-    fs::create_dir_all(&folder)?;
+    let dir = std::env::temp_dir().join(format!("etcd-lab-installed-{}", std::process::id()));
+    fs::create_dir(&dir)?;
+    println!("   installing into {}, which is kept if a check fails", dir.display());
+    let test = |filters: &[&str]| {
+        run(cross_crate_tests(workspace, "browser")?.args(filters).env("ETCD_LAB_INSTALLED", &dir))
+    };
+    install_packages(workspace, &dir)?;
+    test(&["installed::", "--skip", "cargo"])?;
+    install_with_cargo(&workspace.root, &dir.join("cargo"))?;
+    test(&["installed::the_program_that_cargo"])?;
+    Ok(fs::remove_dir_all(&dir)?)
+}
+
+/// No registry is asked, because it could have another project's package of the same name.
+fn install_packages(workspace: &Workspace, dir: &Path) -> Result<()> {
+    let platform = package::package(workspace, &[])?.context("this system has no packages")?;
+    let install = |line: &str, files: &[String]| {
+        let mut words = line.split(' ');
+        let mut command = Command::new(words.next().unwrap_or_default());
+        let files = files.iter().map(|file| package::directory(workspace).join(file));
+        step(line, || run(command.args(words).args(files).current_dir(dir)))
+    };
+    install("tar -xzf", &[platform.archive_stem() + ".tar.gz"])?;
+    fs::rename(dir.join(platform.archive_stem()), dir.join("archive"))?;
+    install("python3 -m venv wheel", &[])?;
+    install("env wheel/bin/pip install --no-index", &[platform.wheel_file()])?;
+    let npm = [format!("etcd-lab-{VERSION}.tgz"), platform.npm_file()];
+    install("npm install --offline --no-audit --prefix npm", &npm)?;
+    install("npm install --offline --no-audit --prefix npm-page", &npm[..1])
+}
+
+fn install_with_cargo(root: &Path, folder: &Path) -> Result<()> {
+    fs::create_dir(folder)?;
     let target = folder.join("target");
     let cargo_install = || {
-        let mut command = cargo(&folder);
+        let mut command = cargo(folder);
         command.args(["install", "--locked", "--git", &format!("file://{}", root.display())]);
         command
             .args(["etcd-lab", "--force", "--root"])
-            .arg(&folder)
+            .arg(folder)
             .arg("--target-dir")
             .arg(&target);
         // Cargo set this for xtask, but it would not be set in a user's terminal.
@@ -267,26 +312,7 @@ fn install(workspace: &Workspace) -> Result<()> {
             bail!("cargo has installed an old build, or gives no reason:\n{text}");
         }
         fs::remove_dir_all(&target).context("cannot remove what was built")
-    })?;
-    package::package(workspace)?;
-    let archive = package::npm_archive(workspace);
-    step("npm install", || {
-        let mut command = std::process::Command::new("npm");
-        command.args(["install", "--no-audit", "--no-fund", "--prefix"]).arg(&folder);
-        output(command.arg(&archive)).map(drop)
-    })?;
-    let mut command = cargo(root);
-    command.args([
-        "test",
-        "--locked",
-        "--package",
-        "etcd-lab-tests",
-        "--test",
-        "browser",
-        "installed::",
-    ]);
-    command.env("ETCD_LAB_INSTALLED", program).env("ETCD_LAB_NPM", &folder);
-    run(command.env_remove(DIST_VARIABLE).envs(environment(workspace)?))
+    })
 }
 
 #[cfg(test)]

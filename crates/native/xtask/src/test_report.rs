@@ -4,18 +4,16 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
-use std::time::Duration;
 
 use anyhow::{Result, bail};
 
 /// The length of the list of slowest tests.
-const SLOWEST: usize = 10;
+const SLOWEST: usize = 20;
 
 /// The result of one test binary.
 pub(crate) struct Outcome {
     /// Package and target, as in `member suite`.
     binary: String,
-    time: Duration,
     /// The tests that did not fail, with their seconds.
     finished: Vec<(String, f64)>,
     /// The reasons of each skipped test.
@@ -25,13 +23,7 @@ pub(crate) struct Outcome {
 }
 
 impl Outcome {
-    pub(crate) fn parse(
-        binary: &str,
-        time: Duration,
-        is_success: bool,
-        stdout: &str,
-        stderr: &str,
-    ) -> Outcome {
+    pub(crate) fn parse(binary: &str, is_success: bool, stdout: &str, stderr: &str) -> Outcome {
         let mut skipped: BTreeMap<String, Vec<String>> = BTreeMap::new();
         for (test, reason) in stderr.lines().filter_map(test_support::parse_skip) {
             let reasons = skipped.entry(test.to_owned()).or_default();
@@ -41,15 +33,10 @@ impl Outcome {
         }
         Outcome {
             binary: binary.to_owned(),
-            time,
             finished: stdout.lines().filter_map(finished).collect(),
             skipped,
             failure: (!is_success).then(|| format!("{stdout}{stderr}")),
         }
-    }
-
-    pub(crate) fn not_started(binary: &str, error: &anyhow::Error) -> Outcome {
-        Outcome::parse(binary, Duration::ZERO, false, "", &format!("{error:#}\n"))
     }
 
     fn passed(&self) -> usize {
@@ -63,8 +50,8 @@ impl Outcome {
     }
 
     /// Prints one line, or the whole output of a failed binary.
-    pub(crate) fn print(&self) {
-        let (binary, seconds) = (&self.binary, self.time.as_secs_f64());
+    pub(crate) fn print(&self, seconds: f64) {
+        let binary = &self.binary;
         let skipped = match self.skipped.len() {
             0 => String::new(),
             count => format!(", {count} skipped"),
@@ -134,7 +121,7 @@ mod tests {
         "test a::b ... ok <0.123s>\ntest c ... ok <61.5s>\ntest result: ok. 2 passed";
 
     fn outcome(is_success: bool, stdout: &str, stderr: &str) -> Outcome {
-        Outcome::parse("x", Duration::ZERO, is_success, stdout, stderr)
+        Outcome::parse("x", is_success, stdout, stderr)
     }
 
     #[test]

@@ -14,9 +14,9 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use transport::file_lock::try_lock;
 use transport::os::{path_error, private_file};
 
-use super::directory::try_lock;
 use super::files::{Files, with_suffix};
 use crate::failpoints::Point;
 

@@ -1,11 +1,12 @@
 //! A member's data directory: its creation, its locks, and reading it at the start.
 
-use std::fs::{self, File, TryLockError};
+use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
 use etcdmain::{PurgeFailure, Unusable};
 use member::DiskFile;
+use transport::file_lock::try_lock;
 use transport::os::{make_private_dirs, path_error, uncarry};
 
 use super::files::Files;
@@ -37,12 +38,6 @@ pub(crate) struct OpenDir {
     pub(super) dir: DataDir,
     pub(super) locks: Locks,
     pub(super) files: Files,
-}
-
-/// Takes the file's lock. Returns false only if another process has it, because some file systems
-/// have no locks.
-pub(super) fn try_lock(file: &File) -> bool {
-    !matches!(file.try_lock(), Err(TryLockError::WouldBlock))
 }
 
 impl DataDir {

@@ -35,7 +35,7 @@ impl Files {
 
     /// Opens a WAL file and locks it as etcd does, so that no real etcd appends to it too.
     pub(super) fn open_for_append(self, path: &Path) -> Result<File, String> {
-        let opened = private_file().append(true).create(true).open(path);
+        let opened = private_file().read(true).append(true).create(true).open(path);
         let file = opened.map_err(|error| path_error("open", path, &error))?;
         lock_range(&file)?;
         self.sync_parent(path)?;
@@ -91,10 +91,7 @@ fn lock_range(file: &File) -> Result<(), String> {
 
 #[cfg(not(target_os = "linux"))]
 fn lock_range(file: &File) -> Result<(), String> {
-    match file.try_lock() {
-        Err(fs::TryLockError::WouldBlock) => Err(LOCKED.into()),
-        _ => Ok(()),
-    }
+    if transport::file_lock::try_lock(file) { Ok(()) } else { Err(LOCKED.into()) }
 }
 
 const LOCKED: &str = "fileutil: file already locked";

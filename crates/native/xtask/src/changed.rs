@@ -1,0 +1,110 @@
+//! `cargo xtask test --changed`: finds the crates that a change can affect.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::process::Command;
+
+use anyhow::{Context, Result};
+
+use crate::process::output;
+use crate::workspace::{Crate, crates, files_below};
+
+/// Files that affect every crate.
+const GLOBAL: [&str; 5] = ["Cargo.toml", "Cargo.lock", "clippy.toml", "rustfmt.toml", ".cargo/"];
+
+/// Files that a crate reads from outside its directory without naming them one by one.
+const READERS: [(&str, &str); 6] = [
+    ("index.html", "ui"),
+    ("lessons/", "publish"),
+    ("tests/conformance/", "test-support"),
+    ("tests/data/", "test-support"),
+    ("tests/procedures/", "etcd-lab"),
+    ("tests/promises/", "etcd-lab"),
+];
+
+/// The files that differ from `since`. By default these are the uncommitted changes or, if there are
+/// none, those of the last commit.
+pub(crate) fn files(root: &Path, since: Option<&str>) -> Result<Vec<String>> {
+    let git = |words: &[&str]| output(Command::new("git").current_dir(root).args(words));
+    let base = since.unwrap_or("HEAD");
+    let diff = git(&["diff", "-z", "--name-only", "--no-renames", "--end-of-options", base, "--"]);
+    let mut names = diff.with_context(|| format!("cannot compare the checkout with `{base}`"))?;
+    names += &git(&["ls-files", "-z", "--others", "--exclude-standard"])?;
+    if names.is_empty() && since.is_none() {
+        return files(root, Some("HEAD~"));
+    }
+    let names: Vec<String> = names.split_terminator('\0').map(str::to_owned).collect();
+    println!("   files changed since {base}: {}", names.len());
+    Ok(names)
+}
+
+/// The packages that contain or read these files, and their dependants.
+pub(crate) fn packages(root: &Path, files: &[String]) -> Result<BTreeSet<String>> {
+    let crates = crates(root)?;
+    let mut found = BTreeSet::new();
+    for krate in &crates {
+        if uses(root, krate, files)? {
+            found.insert(krate.name.clone());
+        }
+    }
+    let depends = |manifest: &str, found: &BTreeSet<String>| {
+        manifest
+            .lines()
+            .filter_map(|line| line.split(['.', ' ']).next())
+            .any(|it| found.contains(it))
+    };
+    while let Some(next) = crates.iter().find(|krate| {
+        let mut tables = krate.manifest.split("\n[").filter(|it| !it.starts_with("dev-"));
+        !found.contains(&krate.name) && tables.any(|table| depends(table, &found))
+    }) {
+        found.insert(next.name.clone());
+    }
+    // A dev-dependency affects a crate's tests, but not its dependants.
+    let affected = |it: &Crate| found.contains(&it.name) || depends(&it.manifest, &found);
+    Ok(crates.into_iter().filter(affected).map(|krate| krate.name).collect())
+}
+
+fn uses(root: &Path, krate: &Crate, files: &[String]) -> Result<bool> {
+    let read = READERS.iter().filter(|(_, name)| *name == krate.name).map(|(path, _)| path);
+    let mut inputs: Vec<_> = GLOBAL.iter().chain(read).map(|path| root.join(path)).collect();
+    inputs.push(krate.dir.clone());
+    for source in files_below(&krate.dir)? {
+        if source.extension().is_some_and(|it| it == "rs" || it == "toml") {
+            // The paths of `include_str!`, `#[path]` and a library's root.
+            let text = std::fs::read_to_string(&source)?;
+            let paths = text.split('"').filter(|it| it.starts_with("../"));
+            let paths = paths.filter(|it| it.contains(char::is_alphabetic));
+            inputs.extend(paths.map(|path| {
+                let below = path.trim_start_matches("../");
+                let levels = (path.len() - below.len()) / "../".len();
+                source.ancestors().nth(levels + 1).unwrap_or(root).join(below)
+            }));
+        }
+    }
+    Ok(files.iter().any(|file| inputs.iter().any(|input| root.join(file).starts_with(input))))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::workspace::Workspace;
+
+    #[test]
+    fn a_change_selects_its_crate_its_readers_and_their_dependants() {
+        let root = Workspace::find().unwrap().root;
+        for (file, selected, spared) in [
+            ("crates/os/tools/src/text/tac.rs", "tools host lab etcd-lab", "bash member ui"),
+            ("crates/os/machine/src/deleted.rs", "machine apiserver", "posix"),
+            ("crates/page/draw/src/lib.rs", "draw ui", "host"),
+            ("crates/page/console-wasm/src/lib.rs", "kube-wasm", "lab-wasm"),
+            ("docs/limits.md", "posix ui", "member"),
+            ("lessons/v1/en.md", "etcd-lab", "host"),
+            ("Cargo.lock", "wal xtask", ""),
+            ("README.md", "", "xtask etcd-lab"),
+        ] {
+            let found = packages(&root, &[file.to_owned()]).unwrap();
+            assert!(selected.split_whitespace().all(|it| found.contains(it)), "{file}: {found:?}");
+            assert!(!spared.split_whitespace().any(|it| found.contains(it)), "{file}: {found:?}");
+        }
+    }
+}

@@ -22,7 +22,7 @@ fn it_shows_versions_and_watchers_and_follows_a_seek_into_a_new_branch() {
     lab.click("[data-testid=side-history]");
     wait_for_text(&lab, "history-notes", "No key has been written");
     lab.exec_api("etcdctl put a first; sleep 1");
-    let before_ms = lab.state()["time_ms"].clone();
+    let before_ms = lab.state()["time_ms"].as_f64().unwrap() - 100.0;
     lab.exec_api("sleep 1; etcdctl put a second; etcdctl del a");
     for port in [2379, 22379] {
         lab.exec_api(&format!("etcdctl --endpoints=127.0.0.1:{port} watch a &"));
@@ -40,8 +40,9 @@ fn it_shows_versions_and_watchers_and_follows_a_seek_into_a_new_branch() {
     lab.act(json!({"kind": "seek", "time_ms": before_ms}));
     lab.until("the past", || lab.count("[data-testid=history][data-revision='2']") == 1);
     assert_eq!(lab.count(&version("a", 3)) + lab.count("[data-testid=history-watcher]"), 0);
-    lab.act(json!({"kind": "play"}));
-    lab.exec_api("etcdctl put b other");
+    // Branch before playing, which would enter the recorded commands again.
+    let branch = "Promise.all([etcdlab.exec('etcdctl put b other'), etcdlab.act({kind: 'play'})])";
+    lab.promise(branch, vec![]);
     lab.until("the new branch", || lab.count(&version("b", 3)) == 1);
     lab.assert_clean();
 }

@@ -10,7 +10,8 @@ use crate::process::output;
 use crate::workspace::{Crate, crates, files_below};
 
 /// Files that affect every crate.
-const GLOBAL: [&str; 5] = ["Cargo.toml", "Cargo.lock", "clippy.toml", "rustfmt.toml", ".cargo/"];
+pub(crate) const GLOBAL: [&str; 5] =
+    ["Cargo.toml", "Cargo.lock", "clippy.toml", "rustfmt.toml", ".cargo/"];
 
 /// Files that a crate reads from outside its directory without naming them one by one.
 const READERS: [(&str, &str); 6] = [
@@ -47,21 +48,22 @@ pub(crate) fn packages(root: &Path, files: &[String]) -> Result<BTreeSet<String>
             found.insert(krate.name.clone());
         }
     }
-    let depends = |manifest: &str, found: &BTreeSet<String>| {
-        manifest
-            .lines()
-            .filter_map(|line| line.split(['.', ' ']).next())
-            .any(|it| found.contains(it))
-    };
-    while let Some(next) = crates.iter().find(|krate| {
-        let mut tables = krate.manifest.split("\n[").filter(|it| !it.starts_with("dev-"));
-        !found.contains(&krate.name) && tables.any(|table| depends(table, &found))
-    }) {
+    while let Some(next) =
+        crates.iter().find(|it| !found.contains(&it.name) && depends(it, &found, false))
+    {
         found.insert(next.name.clone());
     }
     // A dev-dependency affects a crate's tests, but not its dependants.
-    let affected = |it: &Crate| found.contains(&it.name) || depends(&it.manifest, &found);
+    let affected = |it: &Crate| found.contains(&it.name) || depends(it, &found, true);
     Ok(crates.into_iter().filter(affected).map(|krate| krate.name).collect())
+}
+
+fn depends(krate: &Crate, on: &BTreeSet<String>, is_dev: bool) -> bool {
+    let tables = krate.manifest.split("\n[").filter_map(|table| table.split_once(']'));
+    tables
+        .filter(|(name, _)| name.ends_with("dependencies") && name.contains("dev-") == is_dev)
+        .flat_map(|(_, rows)| rows.lines().filter_map(|row| row.split(['.', ' ']).next()))
+        .any(|name| on.contains(name))
 }
 
 fn uses(root: &Path, krate: &Crate, files: &[String]) -> Result<bool> {

@@ -36,10 +36,53 @@ const PROPERTY_SEED: (&str, &str) = ("PROPTEST_RNG_SEED", "3");
 const REAL_ETCD: &str = "etcd";
 const REAL_ETCD_PACKAGES: [&str; 2] = ["etcd-server", "etcd-client"];
 
-/// Long tests of the whole product, which depend on nearly every crate: the binary, a filter, and the
-/// paths for whose changes `--changed` runs them.
-const END_TO_END: &[(&str, &str, &[&str])] =
-    &[(BROWSER, "", &["tests/src/", "tests/tests/", "crates/native/bundle/"])];
+/// Long tests of the whole product. They depend on nearly every crate, so `--changed` runs them only
+/// for a change to their subject or to themselves.
+struct EndToEnd {
+    binary: &'static str,
+    /// Parts of test names. The empty one matches all.
+    filters: &'static [&'static str],
+    /// Prefixes of the changed files.
+    paths: &'static [&'static str],
+}
+
+const END_TO_END: [EndToEnd; 7] = [
+    EndToEnd {
+        binary: BROWSER,
+        filters: &[""],
+        paths: &["tests/src/", "tests/tests/", "crates/native/bundle/"],
+    },
+    EndToEnd {
+        binary: "etcd-lab-tests native",
+        filters: &["simulation::", "real_etcd::", "real_files::"],
+        paths: &["crates/etcd/", "crates/sim/", "tests/tests/"],
+    },
+    EndToEnd {
+        binary: "etcd-lab suite",
+        filters: &["lessons::the_lessons_and", "lessons::every_incident"],
+        paths: &["lessons/", "crates/course/", "crates/native/cli/"],
+    },
+    EndToEnd {
+        binary: "etcd-lab suite",
+        filters: &["procedures::kubernetes"],
+        paths: &["crates/k8s/", "lessons/scenes/", "tests/procedures/", "crates/native/cli/"],
+    },
+    EndToEnd {
+        binary: "etcd-lab suite",
+        filters: &["ports::"],
+        paths: &["crates/etcd/", "crates/native/", "crates/os/etcdmain/"],
+    },
+    EndToEnd {
+        binary: "lab suite",
+        filters: &["control_planes::", "controllers::", "cut_off::", "kubernetes_faults::"],
+        paths: &["crates/k8s/", "lessons/scenes/", "crates/sim/"],
+    },
+    EndToEnd {
+        binary: "lab suite",
+        filters: &["drills::every_drill"],
+        paths: &["crates/course/", "crates/etcd/", "crates/sim/"],
+    },
+];
 
 /// The crates to check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -67,12 +110,11 @@ impl Selection {
             Scope::Crate(name) => selection.packages = Some([package_named(root, name)?].into()),
             Scope::Changed(since) => {
                 let files = changed::files(root, since)?;
-                let mut packages = changed::packages(root, &files)?;
-                for (binary, filter, paths) in END_TO_END {
-                    if files.iter().any(|file| paths.iter().any(|path| file.starts_with(path))) {
-                        packages.insert(package_of(binary).to_owned());
-                    } else {
-                        selection.left_out.push((binary, filter));
+                let packages = changed::packages(root, &files)?;
+                for EndToEnd { binary, filters, paths } in END_TO_END {
+                    let mut paths = paths.iter().chain(&changed::GLOBAL);
+                    if !paths.any(|path| files.iter().any(|file| file.starts_with(path))) {
+                        selection.left_out.extend(filters.iter().map(|filter| (binary, *filter)));
                     }
                 }
                 println!("   affected crates: {}", Vec::from_iter(packages.clone()).join(" "));
@@ -80,6 +122,10 @@ impl Selection {
             }
         }
         Ok(selection)
+    }
+
+    fn is_partial(&self) -> bool {
+        self.packages.is_some()
     }
 
     fn has(&self, binary: &str) -> bool {
@@ -131,7 +177,7 @@ pub fn test(workspace: &Workspace, scope: Scope<'_>) -> Result<()> {
         with_browser(workspace, &selection, env)?
     } else {
         let packages = if is_one_crate { &named[..] } else { &ALL_PACKAGES };
-        suite::run(selection.native(&compile_tests(workspace, packages)?), &env)
+        suite::run(selection.native(&compile_tests(workspace, &selection, packages)?), &env)
     };
     println!("\n{}", step_times(start));
     if !selection.left_out.is_empty() {
@@ -143,10 +189,16 @@ pub fn test(workspace: &Workspace, scope: Scope<'_>) -> Result<()> {
     Ok(())
 }
 
-fn compile_tests(workspace: &Workspace, packages: &[&str]) -> Result<String> {
+fn compile_tests(
+    workspace: &Workspace,
+    selection: &Selection,
+    packages: &[&str],
+) -> Result<String> {
     // Without `--tests`, cargo would also build every library for its doctests.
     let arguments = [&["test", "--no-run", "--tests"], packages].concat();
-    step("compile and lint the tests", || suite::compile(workspace, &arguments, Priority::Rest))
+    step("compile and lint the tests", || {
+        suite::compile(workspace, &arguments, Priority::Rest, selection.is_partial())
+    })
 }
 
 /// Builds the page, and runs the browser tests beside the native ones.
@@ -168,12 +220,12 @@ fn with_browser(
             [&["build", "--bin=bundle", "--bin=etcd-lab", "--test=browser"][..], &ALL_PACKAGES];
         let (first, bundler) = page::keep_bundler(workspace, Purpose::Test, || {
             step("compile the native libraries and programs", || {
-                suite::compile(workspace, &first.concat(), Priority::First)
+                suite::compile(workspace, &first.concat(), Priority::First, selection.is_partial())
             })
         })?;
         let native = scope.spawn(|| {
             // Report the compiler's errors now, not after all browser tests.
-            let messages = compile_tests(workspace, &ALL_PACKAGES)
+            let messages = compile_tests(workspace, selection, &ALL_PACKAGES)
                 .inspect_err(|_| drop(std::fs::write(&stop, "")))?;
             anyhow::Ok((suite::run(selection.native(&messages), &env), messages))
         });

@@ -8,7 +8,8 @@
 //!
 //! Test code is not optimised, only the libraries it calls; otherwise a quarter of the compile time
 //! would go to code that runs once. Full runs disable incremental compilation, which makes the
-//! first build about 50% slower. `cargo test -p CRATE` is still incremental.
+//! first build about 50% slower. Partial runs enable it here in the wrapper, because cargo would
+//! otherwise not let them use the artefacts of a full run.
 
 use std::env::consts::EXE_SUFFIX;
 use std::ffi::OsString;
@@ -21,6 +22,8 @@ use crate::workspace::{Workspace, files_below};
 
 /// The directory for clippy's unused output files.
 const VARIABLE: &str = "ETCD_LAB_CLIPPY_DIR";
+/// If set, crates are compiled incrementally.
+pub const INCREMENTAL_VARIABLE: &str = "ETCD_LAB_INCREMENTAL";
 
 /// The variables that make cargo compile the workspace's crates through this program.
 ///
@@ -56,6 +59,12 @@ pub fn asked(words: &[OsString]) -> Option<PathBuf> {
 /// # Errors
 /// If rustc or clippy cannot be started.
 pub fn compile(words: &[OsString], folder: &Path) -> Result<ExitStatus> {
+    let mut words = words.to_vec();
+    if std::env::var_os(INCREMENTAL_VARIABLE).is_some() {
+        let mut incremental = OsString::from("incremental=");
+        incremental.push(folder.with_file_name("incremental"));
+        words.extend(["-C".into(), incremental, "-Ccodegen-units=64".into()]);
+    }
     let (rustc, arguments) = words.split_first().context("no compiler is named")?;
     let has = |start: &str| arguments.iter().any(|word| word.to_string_lossy().starts_with(start));
     let mut clippy = Command::new(Path::new(rustc).with_file_name("clippy-driver"));

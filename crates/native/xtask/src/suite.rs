@@ -94,10 +94,12 @@ pub(crate) fn compile(
     workspace: &Workspace,
     arguments: &[&str],
     priority: Priority,
+    is_incremental: bool,
 ) -> Result<String> {
     let mut command = priority.command(cargo(&workspace.root).get_program(), &workspace.root);
     without_package_variables(&mut command);
     command.args(arguments).args(["--locked", JSON_MESSAGES]);
+    command.envs(is_incremental.then_some((compiler::INCREMENTAL_VARIABLE, "1")));
     output(command.envs(compiler::environment(workspace)?))
 }
 

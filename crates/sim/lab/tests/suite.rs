@@ -39,3 +39,7 @@ mod terminal;
 mod tls;
 mod tokens;
 mod typing;
+
+/// As in `etcd-lab`.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

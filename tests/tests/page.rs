@@ -256,6 +256,24 @@ fn the_second_module_loads_with_the_cluster_and_is_retried_on_failure() {
     assert!(!lab.text("body").contains(told));
 }
 
+#[test]
+fn a_command_that_ends_before_the_second_module_has_loaded_survives_a_reload() {
+    let Some(dist) = dist() else { return };
+    let module = module(&dist, "later");
+    let pages = Folder::new(dist);
+    pages.later(&module, TIMEOUT);
+    let listener = TcpListener::bind(("127.0.0.1", 0)).expect("a free port");
+    let server = Server::start(listener, pages.clone()).expect("a server");
+    let lab = Lab::at(&server.url());
+    lab.open("?seed=1");
+    lab.exec_api("X=kept");
+    lab.eval("window.isOld = true; location.reload()");
+    lab.until("the new page", || lab.eval("return !window.isOld && !!window.etcdlab") == true);
+    pages.arrived(&module);
+    lab.promise("etcdlab.ready.then(() => true)", vec![]);
+    assert_eq!(lab.exec_api("echo $X").1, "kept\n");
+}
+
 /// Proxies another server, replacing the wasm content type with an unknown one.
 fn retyped(from: std::net::SocketAddr) -> String {
     let listener = TcpListener::bind(("127.0.0.1", 0)).expect("a free port");

@@ -1,8 +1,8 @@
 //! Keeps and shares sessions: links to a moment, session files, and the copy that a reload restores.
 //!
 //! Crate `session-format` has the formats. This module converts the page's state to them, [`save`]
-//! writes to the browser's storage, and [`open`] reads. [`open`], the compressor and the writing are in
-//! the second wasm module, behind [`Deferrable`].
+//! writes to the browser's storage, and [`open`] reads. [`open`] and the compressor are in the second
+//! wasm module, behind [`Deferrable`]. Writing is not, because a command can end before that has loaded.
 
 pub(crate) mod open;
 pub(crate) mod save;
@@ -37,7 +37,6 @@ pub(crate) enum Source {
 pub(crate) struct Deferrable {
     open: fn(&Rc<Lab>, Source, Option<Worker>) -> Deferred,
     encode_link: fn(&Session) -> String,
-    write_session: fn(&Rc<Lab>, &State, &str),
     pub(crate) fetch_awaited_lesson: fn(&Rc<Lab>, Option<String>),
     pub(crate) advance_lesson: fn(&Rc<Lab>, &Heard),
     pub(crate) restore_assignment: fn(&Rc<Lab>),
@@ -50,7 +49,6 @@ impl Deferrable {
         Deferrable {
             open: open::open,
             encode_link: link::encode,
-            write_session: Lab::write_session_now,
             fetch_awaited_lesson: Lab::fetch_awaited_lesson,
             advance_lesson: Lab::advance_lesson,
             restore_assignment: Lab::restore_assignment,

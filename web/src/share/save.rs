@@ -282,14 +282,7 @@ impl Lab {
         self.sharing.saver.restoring.borrow().clone().filter(|it| it.after < self.number())
     }
 
-    /// Does nothing in the moment before the second module has loaded. The session is saved then.
     fn write_session(self: &Rc<Self>, state: &State, query: &str) {
-        if let Some(code) = self.sharing.code.get() {
-            (code.write_session)(self, state, query);
-        }
-    }
-
-    pub(super) fn write_session_now(self: &Rc<Self>, state: &State, query: &str) {
         let (start_ms, restoring) = (Date::now(), self.restoring());
         let is_replaying = state.seeking.is_some() || restoring.is_some();
         let (view, replaces) =

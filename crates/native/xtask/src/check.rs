@@ -12,13 +12,14 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Instant;
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result, bail, ensure};
 
 use crate::dependency_cache::with_cache;
-use crate::page::{self, Purpose};
+use crate::page::{self, MODULES, Purpose};
 use crate::process::{apt_install, cargo, exists, may_apt, output, run, step, step_times};
 use crate::suite::{ALL_PACKAGES, BROWSER, Binary, CROSS_CRATE, Priority, STOP_VARIABLE};
 use crate::test_report::{Outcome, summary};
+use crate::toolchain::{TARGET, ensure_target};
 use crate::workspace::{Workspace, crates};
 use crate::{axe, browser, changed, deps, suite, tidy};
 
@@ -214,23 +215,31 @@ fn with_browser(
     let _ = std::fs::remove_file(&stop);
     env.extend([(DIST_VARIABLE, dist.clone()), (STOP_VARIABLE, stop.clone())]);
     env.extend(axe.map(|script| (axe::VARIABLE, script)));
+    ensure_target(&workspace.root, TARGET)?;
+    // A failed build ends the run soon, and not after all the work beside it.
+    let stop_others = |_: &anyhow::Error| drop(std::fs::write(&stop, ""));
+    let compile_module = |module| {
+        ensure!(!stop.exists(), "the tests do not compile");
+        page::compile(workspace, module, Purpose::Test).inspect_err(stop_others)
+    };
     std::thread::scope(|scope| {
-        let modules = scope.spawn(|| page::compile_all(workspace, Purpose::Test));
+        let modules =
+            scope.spawn(|| MODULES.iter().map(compile_module).collect::<Result<String>>());
         let first =
             [&["build", "--bin=bundle", "--bin=etcd-lab", "--test=browser"][..], &ALL_PACKAGES];
         let (first, bundler) = page::keep_bundler(workspace, Purpose::Test, || {
             step("compile the native libraries and programs", || {
                 suite::compile(workspace, &first.concat(), Priority::First, selection.is_partial())
             })
-        })?;
+        })
+        .inspect_err(stop_others)?;
         let native = scope.spawn(|| {
-            // Report the compiler's errors now, not after all browser tests.
-            let messages = compile_tests(workspace, selection, &ALL_PACKAGES)
-                .inspect_err(|_| drop(std::fs::write(&stop, "")))?;
+            let messages =
+                compile_tests(workspace, selection, &ALL_PACKAGES).inspect_err(stop_others)?;
             anyhow::Ok((suite::run(selection.native(&messages), &env), messages))
         });
         let modules = modules.join().expect("compiling does not panic")?;
-        page::bundle(workspace, &bundler, Purpose::Test, &dist)?;
+        page::bundle(workspace, &bundler, Purpose::Test, &dist).inspect_err(stop_others)?;
         let mut outcomes = suite::run(suite::binaries(&first), &env);
         let (native, messages) = native.join().expect("running tests does not panic")?;
         with_cache(|cache| cache.save(&workspace.target, &(modules + &messages)));

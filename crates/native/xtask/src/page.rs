@@ -142,7 +142,7 @@ impl Module {
 }
 
 /// Compiles a module and returns cargo's JSON messages.
-fn compile(workspace: &Workspace, module: &Module, purpose: Purpose) -> Result<String> {
+pub(crate) fn compile(workspace: &Workspace, module: &Module, purpose: Purpose) -> Result<String> {
     let command = |format: &str| {
         let mut command = cargo(&workspace.root);
         command.args(["rustc", format, "--locked", "--lib", "--crate-type=cdylib"]);
@@ -167,13 +167,6 @@ fn compile(workspace: &Workspace, module: &Module, purpose: Purpose) -> Result<S
     })
 }
 
-/// Compiles the modules that are not deferred, and returns cargo's JSON messages.
-pub(crate) fn compile_all(workspace: &Workspace, purpose: Purpose) -> Result<String> {
-    ensure_target(&workspace.root, TARGET)?;
-    let modules = MODULES.iter().filter(|module| !module.is_deferred(purpose));
-    modules.map(|module| compile(workspace, module, purpose)).collect()
-}
-
 /// Assembles the compiled modules into `dir`, replacing its contents.
 pub(crate) fn bundle(
     workspace: &Workspace,
@@ -191,8 +184,11 @@ pub(crate) fn bundle(
 /// # Errors
 /// The first step that fails. Compiled artefacts are kept.
 pub fn build(workspace: &Workspace, purpose: Purpose, dir: &Path) -> Result<()> {
+    ensure_target(&workspace.root, TARGET)?;
     let bundler = bundler(workspace, purpose)?;
-    compile_all(workspace, purpose)?;
+    for module in MODULES.iter().filter(|module| !module.is_deferred(purpose)) {
+        compile(workspace, module, purpose)?;
+    }
     bundle(workspace, &bundler, purpose, dir)
 }
 

@@ -22,7 +22,7 @@ use crate::workspace::{Workspace, package_name};
 const LANES: usize = 2;
 /// The binary with the browser tests, which run one at a time.
 pub(crate) const BROWSER: &str = "etcd-lab-tests browser";
-/// Names a file. Once it exists, the remaining browser tests fail at once.
+/// Names a file. Once it exists, no other binary starts and the remaining browser tests fail at once.
 pub const STOP_VARIABLE: &str = "ETCD_LAB_STOP";
 /// The package with the cross-crate tests.
 pub const CROSS_CRATE: &str = "etcd-lab-tests";
@@ -107,7 +107,8 @@ pub(crate) fn compile(
 pub(crate) fn run(mut binaries: Vec<Binary>, env: &[(&str, PathBuf)]) -> Vec<Outcome> {
     // The tests of the whole product are the longest, so they start first.
     binaries.sort_by_key(|binary| !binary.name.contains("lab"));
-    let queue = Mutex::new(binaries.iter());
+    let is_stopped = || env.iter().any(|(name, path)| *name == STOP_VARIABLE && path.exists());
+    let queue = Mutex::new(binaries.iter().take_while(|_| !is_stopped()));
     let next = || queue.lock().unwrap_or_else(PoisonError::into_inner).next();
     let lane = || Vec::from_iter(std::iter::from_fn(next).map(|binary| execute(binary, env)));
     std::thread::scope(|scope| {

@@ -39,6 +39,7 @@ fn main() {
     println!("cargo::rerun-if-changed=build.rs");
     println!("cargo::rerun-if-env-changed={VARIABLE}");
     println!("cargo::rerun-if-env-changed={CHECKOUT_VARIABLE}");
+    enlarge_windows_stack();
     let folder = |name: &str| PathBuf::from(std::env::var_os(name).expect("cargo sets it"));
     let (out, manifest) = (folder("OUT_DIR"), folder("CARGO_MANIFEST_DIR"));
     let root = manifest.ancestors().nth(3).expect("crates/native/cli is in the checkout");
@@ -68,6 +69,15 @@ fn main() {
     if let Err(why) = build(root, &out, &page) {
         println!("cargo::error=the page could not be built: {why}");
         std::process::exit(1);
+    }
+}
+
+/// The depth limits of the shell and of jq need more than the 1 or 2 MiB of a main thread on Windows.
+fn enlarge_windows_stack() {
+    let target = std::env::var("TARGET").unwrap_or_default();
+    if target.contains("windows") {
+        let option = if target.ends_with("msvc") { "/STACK:" } else { "-Wl,--stack," };
+        println!("cargo::rustc-link-arg-bins={option}{}", 8 << 20);
     }
 }
 

@@ -78,6 +78,7 @@ pub fn path_error(operation: &str, path: impl AsRef<Path>, error: &io::Error) ->
 
 /// Options for a file that only its owner can read, if it is created.
 pub fn private_file() -> OpenOptions {
+    #[cfg_attr(not(unix), expect(unused_mut))]
     let mut options = OpenOptions::new();
     #[cfg(unix)]
     std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);

@@ -12,6 +12,7 @@ pub(super) fn edit(lab_path: &str, text: &str) -> Result<Option<String>, String>
     // The directory is private and its name is random, because other users share its parent.
     let random = RandomState::new().hash_one(std::process::id());
     let dir = std::env::temp_dir().join(format!("etcd-lab-{random:016x}"));
+    #[cfg_attr(not(unix), expect(unused_mut))]
     let mut builder = DirBuilder::new();
     #[cfg(unix)]
     std::os::unix::fs::DirBuilderExt::mode(&mut builder, 0o700);

@@ -147,15 +147,27 @@ impl Pair {
         let _ = fs::remove_file(&old_path);
         let is_kept = self.db.is_some() && fs::hard_link(&self.path, &old_path).is_ok();
         Point::BeforeCommit.pass();
-        self.files.rename(&spare_path, &self.path)?;
+        self.replace_db(&spare_path)?;
         Point::AfterCommit.pass();
         let old = self.db.replace(spare);
         self.spare = old.filter(|_| is_kept && fs::rename(&old_path, &spare_path).is_ok());
         self.missed = std::mem::take(&mut self.new);
         if self.spare.is_none() {
             self.missed.clear();
+            let _ = fs::remove_file(&old_path);
         }
         Ok(())
+    }
+
+    /// Gives another file the database's name. Some file systems on Windows cannot replace an open
+    /// file; there the database is closed first, and does not become the spare.
+    fn replace_db(&mut self, from: &Path) -> Result<(), String> {
+        let renamed = self.files.rename(from, &self.path);
+        if renamed.is_err() && cfg!(windows) {
+            self.db = None;
+            return self.files.rename(from, &self.path);
+        }
+        renamed
     }
 
     /// A copy of the database, unless the first update replaces all of it.
@@ -176,7 +188,7 @@ impl Pair {
         let file = File::options().write(true).open(from);
         let file = file.map_err(|error| path_error("open", from, &error))?;
         try_lock(&file);
-        self.files.rename(from, &self.path)?;
+        self.replace_db(from)?;
         (self.db, self.spare, self.missed) = (Some(file), None, Vec::new());
         Ok(())
     }

@@ -105,6 +105,14 @@ fn module(dist: &Path, name: &str) -> String {
     module.expect("a module of that name")
 }
 
+/// Serves the page, but holds requests for one file until [`Folder::arrived`] names it.
+fn serve_withholding(dist: &Path, file: &str) -> (Server, Folder) {
+    let pages = Folder::new(dist.to_owned());
+    pages.later(file, TIMEOUT);
+    let listener = TcpListener::bind(("127.0.0.1", 0)).expect("a free port");
+    (Server::start(listener, pages.clone()).expect("a server"), pages)
+}
+
 fn head(server: &Server, name: &str, accept: &str) -> String {
     let mut stream = TcpStream::connect(server.addr()).expect("the server runs");
     let request = format!(
@@ -182,10 +190,7 @@ fn a_line_entered_while_paused_is_shown_as_waiting() {
 fn a_line_entered_before_the_console_loads_is_shown_as_waiting() {
     let Some(dist) = dist() else { return };
     let module = module(&dist, "console");
-    let pages = Folder::new(dist);
-    pages.later(&module, TIMEOUT);
-    let listener = TcpListener::bind(("127.0.0.1", 0)).expect("a free port");
-    let server = Server::start(listener, pages.clone()).expect("a server");
+    let (server, pages) = serve_withholding(&dist, &module);
     let lab = Lab::at(&server.url());
     lab.open("?seed=1");
     leader(&lab);
@@ -206,10 +211,7 @@ fn a_line_entered_before_the_console_loads_is_shown_as_waiting() {
 fn a_scene_shows_a_setup_notice_until_its_commands_finish() {
     let Some(dist) = dist() else { return };
     let module = module(&dist, "kube");
-    let pages = Folder::new(dist);
-    pages.later(&module, TIMEOUT);
-    let listener = TcpListener::bind(("127.0.0.1", 0)).expect("a free port");
-    let server = Server::start(listener, pages.clone()).expect("a server");
+    let (server, pages) = serve_withholding(&dist, &module);
     let lab = Lab::at(&server.url());
     lab.goto("?scene=kubeadm");
     let headline = || lab.text("[data-testid=headline] .headline-text");
@@ -260,10 +262,7 @@ fn the_second_module_loads_with_the_cluster_and_is_retried_on_failure() {
 fn a_command_that_ends_before_the_second_module_has_loaded_survives_a_reload() {
     let Some(dist) = dist() else { return };
     let module = module(&dist, "later");
-    let pages = Folder::new(dist);
-    pages.later(&module, TIMEOUT);
-    let listener = TcpListener::bind(("127.0.0.1", 0)).expect("a free port");
-    let server = Server::start(listener, pages.clone()).expect("a server");
+    let (server, pages) = serve_withholding(&dist, &module);
     let lab = Lab::at(&server.url());
     lab.open("?seed=1");
     lab.exec_api("X=kept");

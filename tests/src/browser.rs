@@ -370,7 +370,7 @@ impl Lab {
     /// Writes a PNG of the viewport.
     pub fn screenshot(&self, path: &Path) {
         let base64 = or_fail(self.web().get("/screenshot"), "screenshot");
-        let png = base64.as_str().and_then(proto::base64::decode_padded);
+        let png = base64.as_str().and_then(golang::base64::decode_padded);
         fs::write(path, png.expect("a PNG in base64")).expect("a writable path");
     }
 

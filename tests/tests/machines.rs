@@ -160,7 +160,7 @@ fn certificates_made_by_hand_secure_a_cluster_of_three() {
     let Some(lab) = Lab::start() else { return };
     lab.open("?scene=scratch");
     lab.until("the machines", || lab.count("[data-testid=machine]") == 4);
-    let notes = include_str!("../../crates/sim/lab/tests/course_notes/secure.trycmd");
+    let notes = include_str!("../../crates/lab/lab/tests/course_notes/secure.trycmd");
     let mut list = String::new();
     for command in commands(notes, "ssh controller-0 sh members.sh") {
         if !command.contains('\n') {
@@ -183,7 +183,7 @@ fn three_upgrades_under_load_lose_neither_writes_nor_quorum() {
     lab.open("?scene=scratch");
     lab.until("the machines", || lab.count("[data-testid=machine]") == 4);
     lab.promise("etcdlab.act({kind: 'speed', value: 'max'})", Vec::new());
-    let notes = include_str!("../../crates/sim/lab/tests/course_notes/upgrade.trycmd");
+    let notes = include_str!("../../crates/lab/lab/tests/course_notes/upgrade.trycmd");
     let mut said = Vec::new();
     for command in commands(notes, "awk 'last") {
         match command.contains('\n') {

@@ -6,7 +6,7 @@
 //! intervals. Due patterns come first, but while new ones remain at most every second drill is a
 //! repeat. New ones come from the least practised topic. The seed breaks ties.
 
-use frame::{DrillOutcome, DrillReply, DrillWish};
+use host_query::{DrillOutcome, DrillReply, DrillWish};
 
 use crate::values::hash;
 use crate::{Api, Pattern, patterns};
@@ -123,7 +123,7 @@ pub(crate) fn repeat(wish: &DrillWish) -> DrillReply {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use frame::DrillResult;
+    use host_query::DrillResult;
 
     fn result(drill: &str, outcome: DrillOutcome) -> DrillResult {
         DrillResult { drill: drill.into(), outcome }
@@ -148,7 +148,7 @@ mod tests {
             assert_eq!(pattern.topic, crate::Topic::Certificates);
             seen.insert(pattern.id);
             let result =
-                frame::DrillResult { drill: pattern.id.into(), outcome: DrillOutcome::Clean };
+                host_query::DrillResult { drill: pattern.id.into(), outcome: DrillOutcome::Clean };
             wish.results.push(result);
         }
         assert_eq!(

@@ -13,7 +13,8 @@ mod choose;
 mod table;
 mod values;
 
-use frame::{Drill, DrillAsk, DrillReply, DrillWish, Goal, PROFILES, Step};
+use host_query::{Drill, DrillAsk, DrillReply, DrillWish, Goal, Step};
+use session_input::PROFILES;
 
 use values::Values;
 

@@ -1,9 +1,8 @@
 //! Evaluates a check against the facts, with a reason if it is not met.
 
-use frame::{
-    Elsewhere, Look, LookRange, Looked, MemberFacts, NodeView, PairView, PairsView, Role,
-    Situation, Status, Value,
-};
+use host_query::{Elsewhere, MemberFacts, Situation, Value};
+use key_query::{Look, LookRange, Looked, NodeView, PairView, PairsView};
+use primitives::{Role, Status};
 
 use crate::terms::{Call, Function, Term};
 use crate::traffic::Traffic;

@@ -1,7 +1,7 @@
 //! Evaluates functions of the console's host: files, variables, commands and their output,
 //! watchers.
 
-use frame::Value;
+use host_query::Value;
 
 use crate::eval::{count, lossy};
 use crate::terms::{Call, Function};

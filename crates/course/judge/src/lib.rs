@@ -93,7 +93,9 @@ mod tests;
 mod traffic;
 mod words;
 
-use frame::{Elsewhere, GoalView, Judged, Look, Micros, Situation, Step, Value};
+use host_query::{Elsewhere, GoalView, Judged, Situation, Step, Value};
+use key_query::Look;
+use primitives::Micros;
 
 use eval::Check;
 use parse::parse;
@@ -181,7 +183,7 @@ pub fn read(check: &str) -> Result<Vec<String>, Error> {
 /// A step with its checks parsed.
 pub struct Judge {
     saves: Vec<(String, Check)>,
-    goals: Vec<(frame::Goal, Check)>,
+    goals: Vec<(host_query::Goal, Check)>,
 }
 
 impl Judge {

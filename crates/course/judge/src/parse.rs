@@ -1,6 +1,6 @@
 //! A recursive descent parser for checks. Any input yields a check or an error with a column.
 
-use frame::Value;
+use host_query::Value;
 use regex_lite::Regex;
 
 use crate::Error;

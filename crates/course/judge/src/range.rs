@@ -1,6 +1,6 @@
 //! Key ranges: those that checks request, and those that roles permit.
 
-use frame::{LookRange, PermissionView};
+use key_query::{LookRange, PermissionView};
 
 /// One key, with its value.
 pub(crate) fn one(key: &str) -> LookRange {

@@ -2,7 +2,7 @@
 
 use regex_lite::Regex;
 
-use frame::Value;
+use host_query::Value;
 
 /// A term of a check.
 pub(crate) enum Term {

@@ -1,9 +1,10 @@
 //! Evaluates checks against a fixed fake cluster and host.
 
-use frame::{
-    AuthView, CommandResult, Elsewhere, Goal, KnownMember, LeaseView, Look, Looked, MemberFacts,
-    NodeView, PairView, PairsView, PermissionView, Role, Situation, Status, Step, Value,
+use host_query::{CommandResult, Elsewhere, Goal, MemberFacts, Situation, Step, Value};
+use key_query::{
+    AuthView, KnownMember, LeaseView, Look, Looked, NodeView, PairView, PairsView, PermissionView,
 };
+use primitives::{Role, Status};
 
 use crate::{FileKind, Files, Judge};
 
@@ -86,7 +87,7 @@ impl Files for Host {
 /// The results of `look` on a small store.
 fn pairs(look: &Look) -> Vec<PairsView> {
     let stored = [("a/1", "Bob", 3, 2, 0), ("a/2", "", 5, 1, 77), ("b", "x y", 6, 1, 0)];
-    let range = |range: &frame::LookRange| {
+    let range = |range: &key_query::LookRange| {
         let is_in = |key: &[u8]| match &range.range_end[..] {
             [] => key == range.key,
             [0] => key >= &range.key[..],

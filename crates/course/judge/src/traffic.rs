@@ -5,7 +5,8 @@
 
 use std::collections::BTreeSet;
 
-use frame::{PairView, Value};
+use host_query::Value;
+use key_query::PairView;
 
 use crate::Facts;
 use crate::eval::{count, lossy};

@@ -1,7 +1,7 @@
 //! Readable reasons for unmet checks. Each is a clause without a full stop, so that the caller can
 //! prefix it with "not yet:".
 
-use frame::Value;
+use host_query::Value;
 
 use crate::eval::Op;
 use crate::terms::{Call, Function, Term};

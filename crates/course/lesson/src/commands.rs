@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use frame::{Block, Inline};
+use lesson_data::{Block, Inline};
 
 /// Inline code that starts with one of these is a command and must be run by the check.
 const PROGRAMS: [&str; 7] =

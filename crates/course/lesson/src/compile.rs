@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use frame::{CardText, Lesson, LessonCard, LessonIndex, SessionOptions};
+use lesson_data::{CardText, Lesson, LessonCard, LessonIndex};
+use session_input::SessionOptions;
 use toml::Spanned;
 
 use crate::commands::Run;

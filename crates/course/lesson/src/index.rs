@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use frame::{AUDIENCES, TrackCard};
+use lesson_data::{AUDIENCES, TrackCard};
 use serde::Deserialize;
 use toml::Spanned;
 

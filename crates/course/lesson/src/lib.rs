@@ -5,7 +5,7 @@
 //! A lesson is a directory under `lessons/` with a language-independent manifest and one text per
 //! language; [lessons/README.md](../../../../lessons/README.md) describes the format. Scenes, which
 //! are starting clusters, are compiled here too. The input is [`Sources`] and the
-//! output is [`frame::Lesson`] and [`frame::LessonIndex`], so this crate opens no files. All
+//! output is [`lesson_data::Lesson`] and [`lesson_data::LessonIndex`], so this crate opens no files. All
 //! problems are reported together, each with its file and line.
 //!
 //! This crate does not check that a step is solvable or that wrong attempts fail. `etcd-lab lessons
@@ -31,8 +31,8 @@ mod variants;
 
 use std::collections::BTreeMap;
 
-use frame::{Block, Inline, Lesson, LessonIndex};
 pub use index::{Keyword, LearningPath, Outline};
+use lesson_data::{Block, Inline, Lesson, LessonIndex};
 pub use practice::CATALOGUE_FILE;
 use practice::Guidance;
 pub use sources::Sources;
@@ -89,7 +89,7 @@ pub struct Variants {
 /// A scene, with the data for checking it.
 #[derive(Clone, Debug, Default)]
 pub struct Scene {
-    pub scene: frame::Scene,
+    pub scene: lesson_data::Scene,
     /// Checks in the `judge` language that must hold at the start, each with its line.
     pub holds: Vec<(u32, String)>,
     /// The line of its `start` script.
@@ -210,7 +210,7 @@ pub fn bundle(
     let mut out = used_images(sources, &course);
     for compiled in &course.lessons {
         for (lesson, guidance) in compiled.lessons.iter().zip(&compiled.guidance) {
-            let bytes = frame::encode(&(lesson, guidance));
+            let bytes = primitives::encode(&(lesson, guidance));
             let source = file_name(&lesson.id, &lesson.language);
             let name = name(&source, &bytes);
             let cards = course.index.lessons.iter_mut().filter(|card| card.id == lesson.id);
@@ -230,13 +230,13 @@ pub fn bundle(
             .flat_map(|it| it.lessons.iter().zip(&it.guidance))
             .filter(|(lesson, _)| file_name(&lesson.id, &lesson.language) == text.file)
             .collect();
-        let (source, bytes) = (text.file.clone(), frame::encode(&variants));
+        let (source, bytes) = (text.file.clone(), primitives::encode(&variants));
         text.file = name(&source, &bytes);
         out.push(BundleFile { source, name: text.file.clone(), bytes });
     }
     let indexes = [
-        (CATALOGUE_FILE, frame::encode(&course.catalogue)),
-        (INDEX_FILE, frame::encode(&course.index)),
+        (CATALOGUE_FILE, primitives::encode(&course.catalogue)),
+        (INDEX_FILE, primitives::encode(&course.index)),
     ];
     out.extend(indexes.map(|(file, bytes)| BundleFile {
         source: file.into(),

@@ -1,6 +1,7 @@
 //! A lesson's text in one language, joined with the manifest's steps.
 
-use frame::{Block, Goal, Inline, LessonStep, Question, Step};
+use host_query::{Goal, Step};
+use lesson_data::{Block, Inline, LessonStep, Question};
 use practice::{Condition, Guidance};
 
 use crate::Shown;

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use frame::{CardText, Lesson};
+use lesson_data::{CardText, Lesson};
 use practice::{Catalogue, Exam, Incident, Scenario, TRAFFIC_FIELDS, Task};
 use serde::Deserialize;
 use toml::Spanned;

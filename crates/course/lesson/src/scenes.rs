@@ -6,8 +6,9 @@
 use core::net::Ipv4Addr;
 use std::collections::BTreeMap;
 
-use frame::{MachineOptions, SceneText, SessionOptions, Spot};
+use lesson_data::{SceneText, Spot};
 use serde::Deserialize;
+use session_input::{MachineOptions, SessionOptions};
 use toml::Spanned;
 
 use crate::manifest::{line_at, read};
@@ -107,7 +108,7 @@ impl Reader<'_> {
                 return None;
             }
         };
-        let scene = frame::Scene {
+        let scene = lesson_data::Scene {
             name: name.to_string(),
             texts: self.texts(&row),
             options: self.options(&row),

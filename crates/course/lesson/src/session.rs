@@ -1,6 +1,6 @@
 //! The session options of a lesson manifest or scene. Omitted options have the page's defaults.
 
-use frame::{MEMBERS_MAX, PROFILES, SessionOptions};
+use session_input::{MEMBERS_MAX, PROFILES, SessionOptions};
 use toml::Spanned;
 
 /// The options as given in the file.

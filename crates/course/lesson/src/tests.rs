@@ -1,6 +1,6 @@
 //! Tests the output for a valid lesson and the errors for invalid ones.
 
-use frame::{Block, Inline, Lesson, LessonIndex, Spot};
+use lesson_data::{Block, Inline, Lesson, LessonIndex, Spot};
 
 use crate::{Course, Files, INDEX_FILE, Sources, bundle, compile};
 
@@ -174,9 +174,9 @@ fn the_index_refers_to_the_bundled_file_names() {
     let name = &lesson.name;
     assert_eq!((index.name.as_str(), lesson.source.as_str()), (INDEX_FILE, "lessons/v1.en.bin"));
     assert_eq!(*name, format!("lessons/v1.en-{}.bin", lesson.bytes.len()));
-    let index: LessonIndex = frame::decode(&index.bytes).expect("an index");
+    let index: LessonIndex = primitives::decode(&index.bytes).expect("an index");
     assert_eq!(index.lessons[0].texts[0].file, *name);
-    let lesson: Lesson = frame::decode(&lesson.bytes).expect("a lesson");
+    let lesson: Lesson = primitives::decode(&lesson.bytes).expect("a lesson");
     assert_eq!((lesson.id.as_str(), lesson.steps.len()), ("v1", 1));
     assert_eq!(index.tracks[0].titles[0], ("en".to_string(), "Keys".to_string()));
 }

@@ -11,7 +11,7 @@
 //!
 //! The text under `# Title` is the summary. The text under `## step` is the step's introduction.
 
-use frame::{Block, Inline};
+use lesson_data::{Block, Inline};
 
 use crate::manifest::condition_name;
 use crate::markdown::{At, Piece, Section, plain, sections};

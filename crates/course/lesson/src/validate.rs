@@ -1,6 +1,6 @@
 //! Collects problems and enforces editorial rules such as word limits.
 
-use frame::{Block, Inline, Question};
+use lesson_data::{Block, Inline, Question};
 
 use crate::Problem;
 use crate::markdown::plain;

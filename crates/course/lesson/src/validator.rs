@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use frame::{AUDIENCES, SessionOptions, Spot};
+use lesson_data::{AUDIENCES, Spot};
+use session_input::SessionOptions;
 use toml::Spanned;
 
 use crate::manifest::{ConditionRow, Manifest, StepRow, condition_name, line_at};

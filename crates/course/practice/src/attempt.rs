@@ -11,7 +11,7 @@
 //!
 //! Flags are `0` or `1`, a missing value is `-`, and a check belongs to the task above it.
 
-use frame::GoalView;
+use host_query::GoalView;
 
 use crate::Exam;
 

@@ -1,7 +1,7 @@
 //! An incident's impact and timeline. All times are virtual seconds.
 
-use frame::Value;
-use frame::session::{Recorded, What};
+use host_query::Value;
+use session_input::{Recorded, What};
 
 /// The application's view of an incident, from the step's [`crate::TRAFFIC_FIELDS`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

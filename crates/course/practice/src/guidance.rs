@@ -3,7 +3,8 @@
 //! A lesson's file holds `(Lesson, Vec<Guidance>)`, with one [`Guidance`] for each step. A
 //! condition's check is one of the step's saved expressions, so every goal check reports its value.
 
-use frame::{Block, Value};
+use host_query::Value;
+use lesson_data::Block;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

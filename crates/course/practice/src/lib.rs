@@ -1,7 +1,7 @@
 //! Incidents and mock exams as the page reads them. Crate `lesson` compiles them.
 //!
 //! A *scenario* is an incident or an exam's task. It has a fixed number of *variants*, each of which
-//! is an ordinary [`frame::Lesson`] with one step. A seed only selects a variant, so every seed
+//! is an ordinary [`lesson_data::Lesson`] with one step. A seed only selects a variant, so every seed
 //! gives a session that `etcd-lab lessons check` can prove.
 
 mod attempt;
@@ -9,7 +9,7 @@ pub mod debrief;
 mod guidance;
 mod reference;
 
-use frame::CardText;
+use lesson_data::CardText;
 use serde::{Deserialize, Serialize};
 
 pub use attempt::{Attempt, Check, TaskAttempt};

@@ -5,7 +5,7 @@
 //! first 72 bytes of a password are used; later patch releases reject longer ones.
 
 use bytes::Bytes;
-use proto::base64;
+use golang::base64;
 use proto::etcdserverpb::{AuthUserAddRequest, AuthUserChangePasswordRequest};
 
 /// The smallest cost: 16 rounds.

@@ -7,11 +7,11 @@ use std::fmt::Write;
 
 use proto::Profile;
 
-use crate::cobra::{Command, full_name, leaf};
+use crate::command_tree::{Command, full_name, leaf};
 use crate::commands::Run;
 use crate::tree::ROOT;
-use golang::pflag::{Flag, FlagSet, Kind};
-use golang::usages::usages;
+use cobra::pflag::{Flag, FlagSet, Kind};
+use cobra::usages::usages;
 use golang::{quote::quote, tabwriter};
 
 /// The command groups of etcdctl 3.7.

@@ -16,7 +16,7 @@
 //! which report that they are unsupported, and gRPC's log lines under `--debug`.
 
 mod client;
-mod cobra;
+mod command_tree;
 mod commands;
 mod data_dir;
 pub mod dial;

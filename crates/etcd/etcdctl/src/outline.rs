@@ -3,13 +3,13 @@
 
 use proto::Profile;
 
-use crate::cobra::{self, Command};
+use crate::command_tree::{self, Command};
 use crate::commands::Run;
 use crate::process::flags_with_help;
 use crate::tree::ROOT;
 use crate::tree_utl;
 use crate::v2;
-use golang::pflag::{FlagSet, Kind};
+use cobra::pflag::{FlagSet, Kind};
 
 /// The API version that the words are for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -92,17 +92,17 @@ fn place_below(root: &'static Command, profile: Profile, words: &[String]) -> Op
             place.flags_ended = true;
         } else if word.len() > 1 && word.starts_with('-') {
             place.value_of = value_of(&flags_with_help(&path, profile), word)?;
-        } else if let Some(next) = cobra::child(cobra::leaf(&path), profile, word)
+        } else if let Some(next) = command_tree::child(command_tree::leaf(&path), profile, word)
             && place.args == 0
         {
             path.push(next);
-        } else if cobra::leaf(&path).run == Run::Group {
+        } else if command_tree::leaf(&path).run == Run::Group {
             return None;
         } else {
             place.args += 1;
         }
     }
-    let leaf = cobra::leaf(&path);
+    let leaf = command_tree::leaf(&path);
     let parent = if leaf.run == Run::Help && place.args == 0 { root } else { leaf };
     let line = |child: &'static Command| CommandLine { name: child.name, about: child.short };
     place.commands = parent.children_in(profile).map(line).collect();
@@ -112,7 +112,7 @@ fn place_below(root: &'static Command, profile: Profile, words: &[String]) -> Op
 }
 
 fn flag_lines(flags: &FlagSet) -> Vec<FlagLine> {
-    let line = |flag: &golang::pflag::Flag| FlagLine {
+    let line = |flag: &cobra::pflag::Flag| FlagLine {
         name: flag.spec.name,
         short: flag.spec.shorthand,
         about: flag.spec.usage,
@@ -124,7 +124,7 @@ fn flag_lines(flags: &FlagSet) -> Vec<FlagLine> {
 /// The flag whose value is the next word. The outer None: there is no such flag.
 fn value_of(flags: &FlagSet, word: &str) -> Option<Option<&'static str>> {
     let waits =
-        |flag: &golang::pflag::Flag| (flag.spec.kind != Kind::Bool).then_some(flag.spec.name);
+        |flag: &cobra::pflag::Flag| (flag.spec.kind != Kind::Bool).then_some(flag.spec.name);
     if let Some(long) = word.strip_prefix("--") {
         let name = long.split('=').next().unwrap_or(long);
         let flag = flags.find(name)?;

@@ -3,7 +3,7 @@
 
 use proto::Profile;
 
-use crate::cobra::{self, Command, Path};
+use crate::command_tree::{self, Command, Path};
 use crate::commands::{self, Run};
 use crate::exit::Exit;
 use crate::help;
@@ -11,7 +11,7 @@ use crate::system::{LocalFuture, System};
 use crate::tree::ROOT;
 use crate::tree_utl;
 use crate::v2;
-use golang::pflag::{FlagSet, Kind, Spec};
+use cobra::pflag::{FlagSet, Kind, Spec};
 use golang::quote::quote;
 use golang::strings::uncarry;
 
@@ -80,7 +80,7 @@ pub fn run_etcdutl<'a>(system: &'a dyn System, args: &'a [String]) -> LocalFutur
 }
 
 async fn run_tool(system: &dyn System, root: &'static Command, args: &[String]) -> i32 {
-    let (path, words) = match cobra::find(root, system.profile(), args) {
+    let (path, words) = match command_tree::find(root, system.profile(), args) {
         Ok(found) => found,
         Err(why) => {
             let hint = format!("Error: {why}\nRun '{} --help' for usage.\n", root.name);
@@ -121,9 +121,9 @@ fn said(system: &dyn System, root: &'static Command, why: String) -> Exit {
 }
 
 async fn execute(system: &dyn System, path: Path, words: &[String]) -> Result<(), Exit> {
-    let command = cobra::leaf(&path);
+    let command = command_tree::leaf(&path);
     if command.run == Run::NotYet {
-        return Err(Exit::silent(not_yet(system, &cobra::full_name(&path[1..]))));
+        return Err(Exit::silent(not_yet(system, &command_tree::full_name(&path[1..]))));
     }
     let profile = system.profile();
     let mut flags = flags_with_help(&path, profile);
@@ -146,7 +146,7 @@ async fn execute(system: &dyn System, path: Path, words: &[String]) -> Result<()
         }
         _ => {}
     }
-    let name = cobra::full_name(&path);
+    let name = command_tree::full_name(&path);
     if let Err(why) = flags.check_required().and_then(|()| command.check_args(&name, &args)) {
         return Err(wrong_usage(system, &path, &flags, why));
     }
@@ -173,14 +173,14 @@ fn wrong_usage(
 /// found the command, so `-h WORD` takes WORD for a value on the way there.
 pub(crate) fn flags_with_help(path: &[&'static Command], profile: Profile) -> FlagSet {
     const HELP: &[Spec] = &[Spec::new("help", Kind::Bool, "false", "show this help").short('h')];
-    let mut flags = cobra::flags_of(path, profile);
+    let mut flags = command_tree::flags_of(path, profile);
     flags.add(HELP, false, profile);
     flags
 }
 
 fn help_topic(system: &dyn System, root: &'static Command, topic: &[String]) {
     let profile = system.profile();
-    let text = match cobra::find(root, profile, topic) {
+    let text = match command_tree::find(root, profile, topic) {
         Ok((path, _)) => help::help(&path, &flags_with_help(&path, profile), profile),
         Err(_) => {
             let quoted: Vec<String> = topic.iter().map(|word| raw_quote(word)).collect();

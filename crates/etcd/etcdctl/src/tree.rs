@@ -3,11 +3,11 @@
 
 use proto::Profile;
 
-use crate::cobra::Command;
+use crate::command_tree::Command;
 use crate::commands::Run;
-use golang::pflag::Kind::{Bool, Duration, Int, Slice, Text};
-use golang::pflag::Spec;
-use golang::releases::Releases;
+use cobra::pflag::Kind::{Bool, Duration, Int, Slice, Text};
+use cobra::pflag::Spec;
+use cobra::releases::Releases;
 
 const NONE: &[Spec] = &[];
 

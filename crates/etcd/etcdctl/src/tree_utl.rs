@@ -3,15 +3,15 @@
 
 use proto::Profile;
 
-use crate::cobra::Command;
+use crate::command_tree::Command;
 use crate::commands::Run;
 use crate::tree::{
     COMPLETION, INITIAL_ADVERTISE, INITIAL_CLUSTER, INITIAL_CLUSTER_TOKEN, NAME, SKIP_HASH_CHECK,
     WAL_DIR, group, plain,
 };
-use golang::pflag::Kind::{Bool, Duration, Int, Text, Uint};
-use golang::pflag::Spec;
-use golang::releases::Releases;
+use cobra::pflag::Kind::{Bool, Duration, Int, Text, Uint};
+use cobra::pflag::Spec;
+use cobra::releases::Releases;
 
 const NONE: &[Spec] = &[];
 

@@ -1,7 +1,7 @@
 //! The messages between the snapshot explorer and its worker, which has one file open.
 
-use frame::PairView;
-use frame::kubernetes::DecodedValue;
+use key_query::DecodedValue;
+use key_query::PairView;
 use serde::{Deserialize, Serialize};
 
 use crate::{Failure, Summary};

@@ -5,8 +5,8 @@
 
 use std::collections::BTreeMap;
 
-use frame::MessageKind;
 use mvcc::Change;
+use primitives::MessageKind;
 use proto::Code;
 use proto::etcdserverpb::InternalRaftRequest;
 

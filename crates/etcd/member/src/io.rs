@@ -6,7 +6,7 @@
 use std::ops::Range;
 
 use bytes::Bytes;
-use frame::MessageKind;
+use primitives::MessageKind;
 use proto::{Metadata, Status};
 use serde::{Deserialize, Serialize};
 
@@ -17,7 +17,7 @@ pub type CallId = u64;
 
 /// With [`ServerOptions::logs`](crate::ServerOptions::logs), a member reports each
 /// [`LogEvent`](crate::LogEvent) as an [`Output::Message`] on this stream, encoded by
-/// [`frame::encode`].
+/// [`primitives::encode`].
 pub const LOG_STREAM: CallId = CallId::MAX;
 /// With the same option, an empty message on this stream means that rafthttp's prober is due. Only
 /// the network knows why a peer is unreachable, so the member's owner probes and logs the failures.
@@ -158,7 +158,7 @@ pub enum Trace {
     },
     /// Role, term or known leader changed. `leader` 0: none.
     Role {
-        role: frame::Role,
+        role: primitives::Role,
         term: u64,
         leader: u64,
     },

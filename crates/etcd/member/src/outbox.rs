@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use frame::MessageKind;
+use primitives::MessageKind;
 use proto::Status;
 
 use crate::io::{DiskOp, Output, PeerLabel, Trace};
@@ -51,7 +51,7 @@ impl Outbox {
         *count += 1;
         if *count <= limits::LOG_SAMPLE || count.is_multiple_of(limits::LOG_SAMPLE) {
             let values = values.iter().map(ToString::to_string).collect();
-            let message = frame::encode(&LogEvent { message, values }).into();
+            let message = primitives::encode(&LogEvent { message, values }).into();
             self.outputs.push(Output::Message { call: crate::LOG_STREAM, message });
         }
     }

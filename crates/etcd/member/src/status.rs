@@ -1,6 +1,6 @@
 //! A member's status. Reading it is not an input and changes nothing.
 
-use frame::Role;
+use primitives::Role;
 use serde::{Deserialize, Serialize};
 
 /// A member's state at the end of a turn.

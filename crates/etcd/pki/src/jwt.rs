@@ -12,7 +12,7 @@ use crate::{Digest, der};
 const LETTERS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
 fn encode(bytes: &[u8]) -> String {
-    proto::base64::encode(LETTERS, bytes)
+    golang::base64::encode(LETTERS, bytes)
 }
 
 fn name(key: &PublicKey) -> &'static str {
@@ -37,7 +37,7 @@ pub fn sign(key: &PrivateKey, claims: &str) -> String {
 pub fn verified(key: &PublicKey, token: &str) -> Option<Vec<u8>> {
     let (text, signature) = token.rsplit_once('.')?;
     let (_, claims) = text.split_once('.')?;
-    let signature = proto::base64::decode(LETTERS, signature)?;
+    let signature = golang::base64::decode(LETTERS, signature)?;
     let signature = match key {
         PublicKey::Rsa(_) => signature,
         _ => {
@@ -46,7 +46,7 @@ pub fn verified(key: &PublicKey, token: &str) -> Option<Vec<u8>> {
         }
     };
     key.verify_sha256(text.as_bytes(), &signature).ok()?;
-    proto::base64::decode(LETTERS, claims)
+    golang::base64::decode(LETTERS, claims)
 }
 
 #[cfg(test)]

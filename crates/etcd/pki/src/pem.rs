@@ -2,7 +2,7 @@
 //!
 //! Malformed blocks and text between blocks are skipped.
 
-use proto::base64::{decode_padded, encode_padded};
+use golang::base64::{decode_padded, encode_padded};
 
 /// One block.
 #[derive(Clone, Debug, PartialEq, Eq)]

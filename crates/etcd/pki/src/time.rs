@@ -1,6 +1,6 @@
 //! Unix seconds and the calendar: the two time formats of certificates, and Go's RFC 3339.
 
-use proto::date::{DAY_S, civil, days};
+use golang::date::{DAY_S, civil, days};
 
 use crate::der::{GENERALIZED_TIME, NotDer, UTC_TIME, write};
 

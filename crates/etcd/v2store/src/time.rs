@@ -1,6 +1,6 @@
 //! Times as etcd writes them in JSON: RFC 3339, nanoseconds without trailing zeros.
 
-use proto::date::{DAY_S, civil, days};
+use golang::date::{DAY_S, civil, days};
 
 const SECOND_NS: i64 = 1_000_000_000;
 

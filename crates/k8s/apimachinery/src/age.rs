@@ -1,6 +1,6 @@
 //! Human-readable ages, after `apimachinery/pkg/util/duration`.
 
-use proto::date::{DAY_S, days};
+use golang::date::{DAY_S, days};
 
 /// `93s`, `2m27s`, `3h5m`, `2d5h`.
 pub fn human(seconds: i64) -> String {

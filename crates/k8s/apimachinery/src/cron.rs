@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use proto::date::{DAY_S, civil};
+use golang::date::{DAY_S, civil};
 
 const MINUTE_S: i64 = 60;
 /// How many days ahead to search, since a schedule such as 30 February never fires.

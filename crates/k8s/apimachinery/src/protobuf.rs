@@ -18,7 +18,7 @@ mod wire;
 pub use envelope::envelope;
 pub use event::event_as;
 
-use proto::base64::decode_padded;
+use golang::base64::decode_padded;
 use serde_json::Value;
 
 use crate::kinds::{self, Kind};

@@ -6,9 +6,9 @@ use std::process::{Command, Stdio};
 
 use apimachinery::protobuf::{self, decode, decode_custom, encode, event_as};
 use apimachinery::yaml;
+use golang::base64::decode_padded;
 use proptest::prelude::*;
 use proptest::sample::Index;
-use proto::base64::decode_padded;
 use serde_json::{Value, json};
 
 /// Every key and value that a real control plane stored.

@@ -11,9 +11,9 @@ use std::collections::VecDeque;
 use std::pin::pin;
 use std::rc::Rc;
 
-use frame::Micros;
-use frame::kubernetes::{CallerView, ServerView, WRITES_MAX, WriteKind, WriteView, is_lease};
+use kube_report::{CallerView, ServerView, WRITES_MAX, WriteKind, WriteView, is_lease};
 use posix::Kernel;
+use primitives::Micros;
 use proto::etcdserverpb::compare::TargetUnion;
 use proto::etcdserverpb::request_op::Request as Operation;
 use proto::etcdserverpb::{TxnRequest, TxnResponse};

@@ -10,8 +10,8 @@ use std::rc::Rc;
 use apimachinery::Value;
 use apimachinery::age::parse_time;
 use apimachinery::status::Status;
+use golang::base64::decode_padded;
 use golang::klog;
-use proto::base64::decode_padded;
 
 use crate::answer::Outcome;
 use crate::authz::{self, Mode, User};

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
 use bytes::Bytes;
-use frame::kubernetes::{WriteKind, WriteView};
+use kube_report::{WriteKind, WriteView};
 use posix::Bell;
 use proto::etcdserverpb::{RangeRequest, WatchResponse};
 use proto::mvccpb::KeyValue;

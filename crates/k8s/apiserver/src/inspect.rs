@@ -1,7 +1,7 @@
 //! Decodes an etcd value for the value inspector: its byte layout and the object in it.
 
 use apimachinery::{protobuf, yaml};
-use frame::kubernetes::{DecodedValue, Piece};
+use key_query::{DecodedValue, Piece};
 
 use crate::encryption::cipher_of;
 

@@ -58,7 +58,7 @@ mod tests;
 mod tokens;
 mod watches;
 
-use frame::kubernetes::{KubeAsk, KubeTold};
+use kube_report::{KubeAsk, KubeTold};
 use posix::{Kernel, Program};
 
 pub use report::report;

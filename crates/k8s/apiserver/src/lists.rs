@@ -7,8 +7,8 @@ use apimachinery::selector::{Selector, fields};
 use apimachinery::status::Status;
 use apimachinery::{ResourceExt, Value};
 use bytes::Bytes;
+use golang::base64::{decode_padded, encode_padded};
 use golang::quote::quote;
-use proto::base64::{decode_padded, encode_padded};
 use proto::etcdserverpb::RangeRequest;
 use serde_json::json;
 

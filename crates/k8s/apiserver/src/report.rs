@@ -4,7 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 
 use apimachinery::{ResourceExt, Value};
-use frame::control_plane::{ApiServerReport, Connection};
+use kube_report::control_plane::{ApiServerReport, Connection};
 use posix::Kernel;
 
 use crate::cache::Cache;

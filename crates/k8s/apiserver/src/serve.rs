@@ -517,7 +517,7 @@ fn told(resource: &Resource) -> Vec<String> {
     // A resource that is not stored has no storage version hash.
     let version = match resource.dir.is_empty() {
         true => String::new(),
-        false => proto::base64::encode_padded(&storage_version(resource).to_be_bytes()),
+        false => golang::base64::encode_padded(&storage_version(resource).to_be_bytes()),
     };
     let mut told = vec![
         Object::new()

@@ -1,8 +1,8 @@
 //! The detached JWS with which a joining node verifies `cluster-info`
 //! (`cluster-bootstrap/token/jws`): HS256, keyed with a bootstrap token's secret.
 
+use golang::base64::encode;
 use hmac::{Hmac, KeyInit, Mac};
-use proto::base64::encode;
 use serde_json::json;
 use sha2::Sha256;
 

@@ -3,7 +3,7 @@
 use std::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 
-use frame::control_plane::Connection;
+use kube_report::control_plane::Connection;
 use posix::Kernel;
 
 /// How long a request may go unanswered before the connection counts as broken.

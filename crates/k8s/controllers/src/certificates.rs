@@ -73,7 +73,7 @@ async fn decide(api: &Api, stores: &Stores, request: &Rc<Value>, authority: Opti
 
 fn parsed(request: &Value) -> Option<Request> {
     let text = request["spec"]["request"].as_str()?;
-    let file = proto::base64::decode_padded(text)?;
+    let file = golang::base64::decode_padded(text)?;
     let block = pem::blocks(&file).into_iter().next()?;
     Request::parse(&block.bytes).ok()
 }
@@ -132,6 +132,6 @@ async fn sign(api: &Api, stores: &Stores, request: &Value, authority: &Authority
     let signed =
         pem::encode("CERTIFICATE", &template.sign(&serial, &authority.key, Digest::Sha256));
     let mut status = request["status"].clone();
-    status["certificate"] = proto::base64::encode_padded(signed.as_bytes()).into();
+    status["certificate"] = golang::base64::encode_padded(signed.as_bytes()).into();
     stores.requests.set_status(api, request, status).await;
 }

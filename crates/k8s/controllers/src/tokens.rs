@@ -6,7 +6,7 @@ use std::rc::Rc;
 use apimachinery::age::parse_time;
 use apimachinery::{ResourceExt, Value};
 use client_go::Api;
-use proto::base64::decode_padded;
+use golang::base64::decode_padded;
 use serde_json::json;
 
 use crate::manager::Stores;

@@ -3,8 +3,8 @@
 use std::borrow::Cow;
 use std::rc::Rc;
 
-use golang::cobra::{first_argument, suggestions};
-use golang::pflag::{FlagSet, Kind, Spec};
+use cobra::pflag::{FlagSet, Kind, Spec};
+use cobra::{first_argument, suggestions};
 use golang::quote::quote;
 use posix::LocalFuture;
 

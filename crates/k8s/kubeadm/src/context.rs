@@ -1,6 +1,6 @@
 //! The context of a command: its flags, its arguments and the machine.
 
-use golang::pflag::FlagSet;
+use cobra::pflag::FlagSet;
 use posix::{Exit, FsError, Process};
 
 use crate::failure::Outcome;

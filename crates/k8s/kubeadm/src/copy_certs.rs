@@ -6,8 +6,8 @@
 use aes_gcm::aead::Aead;
 use aes_gcm::{Aes256Gcm, KeyInit};
 use apimachinery::{ResourceExt, Value};
+use golang::base64::{decode_padded, encode_padded};
 use pki::{PrivateKey, pem};
-use proto::base64::{decode_padded, encode_padded};
 use serde_json::json;
 
 use crate::api::Client;

@@ -1,6 +1,6 @@
 //! The flags of all commands, with kubeadm's help texts (`cmd/options`).
 
-use golang::pflag::{Kind, Spec};
+use cobra::pflag::{Kind, Spec};
 
 const fn text(name: &'static str, usage: &'static str) -> Spec {
     Spec::new(name, Kind::Text, "", usage)

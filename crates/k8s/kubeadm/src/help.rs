@@ -1,7 +1,7 @@
 //! `--help` in cobra's layout. Explanations at length and examples are left out.
 
-use golang::pflag::Flag;
-use golang::usages::usages;
+use cobra::pflag::Flag;
+use cobra::usages::usages;
 
 use crate::command::{Command, Found, Run};
 use crate::workflow::listing;

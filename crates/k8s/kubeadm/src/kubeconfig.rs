@@ -1,9 +1,9 @@
 //! The kubeconfigs of a control plane node and their identities (`phases/kubeconfig`).
 
 use apimachinery::{ResourceExt, Value, yaml};
+use golang::base64::{decode_padded, encode_padded};
 use pki::Certificate;
 use pki::extension::CLIENT_AUTH;
-use proto::base64::{decode_padded, encode_padded};
 use serde_json::json;
 
 use crate::certificates::disk::{self, Authority};

@@ -45,7 +45,7 @@ mod workflow;
 
 use std::rc::Rc;
 
-use golang::outline::Outline;
+use cobra::outline::Outline;
 use posix::{Process, Program, ToolResult};
 
 use command::Run;

@@ -2,7 +2,7 @@
 
 use apimachinery::yaml::Documents;
 use apimachinery::{ResourceExt, Value, yaml};
-use proto::base64::encode_padded;
+use golang::base64::encode_padded;
 use serde_json::json;
 use sha2::{Digest, Sha256};
 

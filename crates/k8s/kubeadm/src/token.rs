@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use apimachinery::age::parse_time;
 use apimachinery::{ResourceExt, Value};
+use golang::base64::decode_padded;
 use golang::tabwriter::Columns;
-use proto::base64::decode_padded;
 use serde_json::json;
 
 use crate::api::{Client, path};

@@ -2,7 +2,7 @@
 
 use std::cell::OnceCell;
 
-use golang::pflag::FlagSet;
+use cobra::pflag::FlagSet;
 use posix::Process;
 
 use crate::client::Client;

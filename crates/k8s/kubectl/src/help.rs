@@ -1,8 +1,8 @@
 //! `--help`: lists subcommands and flags by name. kubectl's descriptions are left out.
 
-use golang::pflag::{Flag, Kind};
+use cobra::pflag::{Flag, Kind};
 
-use crate::cobra::{Found, Run};
+use crate::command_tree::{Found, Run};
 use crate::context::Context;
 use crate::failure::Outcome;
 

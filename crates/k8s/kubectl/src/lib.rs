@@ -13,7 +13,7 @@
 
 mod actions;
 mod client;
-mod cobra;
+mod command_tree;
 mod commands;
 mod context;
 mod describe;
@@ -33,10 +33,10 @@ mod requested;
 #[cfg(test)]
 mod tests;
 
-use golang::outline::Outline;
+use cobra::outline::Outline;
 use posix::{Process, Program, ToolResult};
 
-use cobra::Run;
+use command_tree::Run;
 use context::Context;
 use failure::{Failure, Outcome};
 
@@ -50,8 +50,8 @@ pub fn find(name: &str) -> Option<Program> {
 /// invalid.
 pub fn outline(words: &[String]) -> Option<Outline> {
     let root = commands::tree();
-    let found = cobra::find(&root, words).ok()?;
-    let is_there = |command: &&cobra::Command| !matches!(command.run, Run::Absent);
+    let found = command_tree::find(&root, words).ok()?;
+    let is_there = |command: &&command_tree::Command| !matches!(command.run, Run::Absent);
     let below = found.command.below.iter().filter(is_there);
     let below = below.map(|command| (command.name, String::new())).collect();
     Some(Outline::new(&found.path, below, &found.flags, &found.words))
@@ -77,7 +77,7 @@ async fn run(process: Process) -> Outcome {
         words.remove(0);
         words.push("--help".into());
     }
-    let mut found = cobra::find(&root, &words)?;
+    let mut found = command_tree::find(&root, &words)?;
     if let Run::Absent = found.command.run {
         return Err(Failure::not_here(&found.path));
     }

@@ -2,7 +2,7 @@
 //! shows (`genericclioptions/record_flags.go`).
 
 use apimachinery::Value;
-use golang::pflag::{Flag, FlagSet};
+use cobra::pflag::{Flag, FlagSet};
 use serde_json::json;
 
 use crate::client::Request;

@@ -89,7 +89,7 @@ pub(crate) async fn rotate(process: Process, config: Config, api: Rc<Api>) {
     let document = yaml::read_file(&text).unwrap_or_default();
     let user = &document["users"][0]["user"];
     let part = |field: &str| {
-        let data = user[format!("{field}-data")].as_str().and_then(proto::base64::decode_padded);
+        let data = user[format!("{field}-data")].as_str().and_then(golang::base64::decode_padded);
         let file = user[field].as_str().and_then(|file| files.read(&process.path(file)).ok());
         data.or(file).map(|bytes| String::from_utf8_lossy(&bytes).into_owned())
     };
@@ -149,7 +149,7 @@ async fn ask(process: &Process, api: &Api, key: &PrivateKey, node: &str) -> Stri
         "kind": "CertificateSigningRequest",
         "metadata": { "generateName": "csr-" },
         "spec": {
-            "request": proto::base64::encode_padded(request.as_bytes()),
+            "request": golang::base64::encode_padded(request.as_bytes()),
             "signerName": SIGNER,
             "usages": ["digital signature", "client auth"],
         },
@@ -164,8 +164,9 @@ async fn ask(process: &Process, api: &Api, key: &PrivateKey, node: &str) -> Stri
         match answer {
             Ok(answer) => {
                 name = answer.name().into();
-                let signed =
-                    answer["status"]["certificate"].as_str().and_then(proto::base64::decode_padded);
+                let signed = answer["status"]["certificate"]
+                    .as_str()
+                    .and_then(golang::base64::decode_padded);
                 if let Some(signed) = signed {
                     return String::from_utf8_lossy(&signed).into_owned();
                 }

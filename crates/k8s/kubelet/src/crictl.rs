@@ -6,7 +6,7 @@
 
 use std::rc::Rc;
 
-use golang::outline::Outline;
+use cobra::outline::Outline;
 use golang::tabwriter::Columns;
 use posix::{Exit, Process, ToolResult};
 use serde_json::{Value, json};

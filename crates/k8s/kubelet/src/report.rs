@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::rc::{Rc, Weak};
 
 use apimachinery::{ResourceExt, Value};
-use frame::control_plane::{KubeletReport, PODS_MAX, PodReport, PodState, RunState, Source};
+use kube_report::control_plane::{KubeletReport, PODS_MAX, PodReport, PodState, RunState, Source};
 use posix::Kernel;
 
 use crate::containers::{Container, Runtime, State};

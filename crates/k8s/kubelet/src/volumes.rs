@@ -193,7 +193,7 @@ async fn data(
         _ => status.message,
     })?;
     let entries = |field: &str| object[field].as_object().cloned().unwrap_or_default();
-    let decoded = |text: &str| proto::base64::decode_padded(text).unwrap_or_default();
+    let decoded = |text: &str| golang::base64::decode_padded(text).unwrap_or_default();
     let mut all: Vec<(String, Vec<u8>)> = Vec::new();
     for (key, value) in entries("data") {
         let value = value.text();

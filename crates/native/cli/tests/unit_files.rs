@@ -59,7 +59,7 @@ fn the_projects_unit_files_pass_systemd_analyze() {
     }
     let own = "\ncd /etc/systemd/system; echo '== here'; cat etcd.service 2>/dev/null\n\
                for m in 0 1 2; do echo '== there'; ssh controller-$m cat $PWD/etcd.service 2>/dev/null; done\n";
-    let notes = "crates/sim/lab/tests/course_notes";
+    let notes = "crates/lab/lab/tests/course_notes";
     for (scene, script, count) in [
         ("three-machines", String::new(), 3),
         ("one-machine", solved(&read("lessons/h1/lesson.toml")), 1),

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 
 use draw::library::{Category, Contents, Document, DrillCard, Path};
 use drills::Pattern;
-use frame::{Block, Inline, Lesson, Question, Scene, SceneText};
 use lesson::{Course, FIRST_LANGUAGE, Problem};
+use lesson_data::{Block, Inline, Lesson, Question, Scene, SceneText};
 
 /// The file's source name, relative to the page.
 pub const FILE: &str = "lessons/library.bin";

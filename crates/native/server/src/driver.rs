@@ -227,7 +227,7 @@ impl<'a> Driver<'a> {
         match output {
             Output::Peer { to, bytes, label } => self.peers.send(to, bytes, &label),
             Output::Message { call: LOG_STREAM, message } => {
-                self.news.extend(frame::decode(&message).ok().map(MemberNews::Log));
+                self.news.extend(primitives::decode(&message).ok().map(MemberNews::Log));
             }
             Output::Message { call: PROBE_STREAM, .. } => self.news.extend(self.peers.failures()),
             Output::Message { call, message } => {

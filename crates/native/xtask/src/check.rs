@@ -56,7 +56,7 @@ const END_TO_END: [EndToEnd; 7] = [
     EndToEnd {
         binary: "etcd-lab-tests native",
         filters: &["simulation::", "real_etcd::", "real_files::"],
-        paths: &["crates/etcd/", "crates/sim/", "tests/tests/"],
+        paths: &["crates/etcd/", "crates/base/", "crates/sim/", "crates/lab/lab/", "tests/tests/"],
     },
     EndToEnd {
         binary: "etcd-lab suite",
@@ -76,12 +76,24 @@ const END_TO_END: [EndToEnd; 7] = [
     EndToEnd {
         binary: "lab suite",
         filters: &["control_planes::", "controllers::", "cut_off::", "kubernetes_faults::"],
-        paths: &["crates/k8s/", "lessons/scenes/", "crates/sim/"],
+        paths: &[
+            "crates/k8s/",
+            "lessons/scenes/",
+            "crates/base/",
+            "crates/sim/",
+            "crates/lab/lab/",
+        ],
     },
     EndToEnd {
         binary: "lab suite",
         filters: &["drills::every_drill"],
-        paths: &["crates/course/", "crates/etcd/", "crates/sim/"],
+        paths: &[
+            "crates/course/",
+            "crates/etcd/",
+            "crates/base/",
+            "crates/sim/",
+            "crates/lab/lab/",
+        ],
     },
 ];
 

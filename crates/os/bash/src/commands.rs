@@ -3,12 +3,12 @@
 
 use std::rc::Rc;
 
-use frame::Micros;
 use posix::{
     ByteString, DENIED, Exit, FsError, IS_DIRECTORY, Kernel, Kind, LocalFuture, NotStarted,
     Preinstalled, Process, Program, ProgramFile, Programs, RUN, USUAL_PATH, carry,
     is_foreign_program, path,
 };
+use primitives::Micros;
 use proto::{Profile, Release};
 
 use crate::shell::{Run, Shell};

@@ -1,7 +1,7 @@
 //! Observers of a machine, such as checkers and the source of tips. They never affect the run.
 
 use bytes::Bytes;
-use frame::Micros;
+use primitives::Micros;
 
 /// An event on a program's stream.
 pub enum Traffic<'a> {

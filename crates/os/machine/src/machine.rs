@@ -7,15 +7,16 @@ use std::rc::Rc;
 use actor::{HostInput, HostOptions, HostOutput};
 use bytes::Bytes;
 use executor::{Clock, Executor};
-use frame::editor::{Launch, Reply, Request};
-use frame::{Action, Micros};
 use posix::{
     Attributes, CallResult, DataDirs, Jq, Kernel, Lab, LocalFuture, Programs, Residents, Root,
     Time, User,
 };
+use primitives::Micros;
 use proto::{Profile, Release};
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::{RngCore, SeedableRng};
+use session_input::Action;
+use session_input::editor::{Launch, Reply, Request};
 
 use crate::audience::Audience;
 use crate::calls::Calls;

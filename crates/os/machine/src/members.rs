@@ -9,9 +9,9 @@ use std::task::{Context, Poll, Waker};
 use actor::{HostOutput, KeyFiles, KeyPaths, MemberEnd, MemberNews, MemberStart, Socket};
 use bytes::Bytes;
 use executor::{Completer, Completion, completion};
-use frame::Action;
-use frame::editor::{Event, Launch, Reply, Request};
 use posix::{Files as _, Kernel, Members, NO_SUCH_ADDRESS, Proc, RunningMember, SIGKILL};
+use session_input::Action;
+use session_input::editor::{Event, Launch, Reply, Request};
 
 use crate::Machine;
 use crate::machine::Parts;

@@ -12,8 +12,8 @@ use std::collections::VecDeque;
 use std::task::{Context, Poll, Waker};
 
 use actor::HostOutput;
-use frame::Micros;
 use posix::{LocalFuture, Terminal, Time};
+use primitives::Micros;
 
 use crate::Machine;
 

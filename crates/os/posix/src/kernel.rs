@@ -11,10 +11,11 @@ use actor::firewall::Firewall;
 use actor::{MemberEnd, MemberNews, MemberStart, Volume};
 use bytes::Bytes;
 use executor::{Clock, Executor, TaskId};
-use frame::editor::{Launch, Reply, Request};
-use frame::{Action, Micros};
 use member_config::DiskFile;
+use primitives::Micros;
 use proto::{Metadata, Profile, Release, Status};
+use session_input::Action;
+use session_input::editor::{Launch, Reply, Request};
 
 use crate::attributes::Attributes;
 use crate::bytes::ByteString;

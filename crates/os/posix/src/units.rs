@@ -78,7 +78,7 @@ impl Parts {
     fn of(wall_us: i64) -> Parts {
         let seconds = wall_us.div_euclid(1_000_000);
         let (days, second) = (seconds.div_euclid(86_400), seconds.rem_euclid(86_400));
-        let (year, month, day) = proto::date::civil(days);
+        let (year, month, day) = golang::date::civil(days);
         Parts {
             seconds,
             nanos: wall_us.rem_euclid(1_000_000) * 1_000,
@@ -86,7 +86,7 @@ impl Parts {
             month,
             day,
             weekday: (days + 4).rem_euclid(7),
-            yearday: days - proto::date::days(year, 1, 1) + 1,
+            yearday: days - golang::date::days(year, 1, 1) + 1,
             hour: second / 3_600,
             minute: second / 60 % 60,
             second: second % 60,
@@ -95,10 +95,10 @@ impl Parts {
 
     /// Year and number of the week by ISO 8601: a week belongs to the year of its Thursday.
     fn iso_week(&self) -> (i64, i64) {
-        let today = proto::date::days(self.year, self.month, self.day);
+        let today = golang::date::days(self.year, self.month, self.day);
         let thursday = today - (self.weekday + 6) % 7 + 3;
-        let (year, ..) = proto::date::civil(thursday);
-        (year, (thursday - proto::date::days(year, 1, 1)) / 7 + 1)
+        let (year, ..) = golang::date::civil(thursday);
+        (year, (thursday - golang::date::days(year, 1, 1)) / 7 + 1)
     }
 }
 

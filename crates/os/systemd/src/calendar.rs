@@ -4,7 +4,7 @@
 
 use std::fmt;
 
-use proto::date::{DAY_S, civil, days};
+use golang::date::{DAY_S, civil, days};
 
 use crate::time::SECOND_US;
 

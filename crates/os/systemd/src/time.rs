@@ -1,7 +1,7 @@
 //! Time spans and timestamps, in the syntax of `systemd.time(7)`.
 
+use golang::date::{DAY_S, civil, days};
 use posix::format_date;
-use proto::date::{DAY_S, civil, days};
 
 pub(crate) const SECOND_US: u64 = 1_000_000;
 pub(crate) const MINUTE_US: u64 = 60 * SECOND_US;

@@ -7,7 +7,7 @@ use proto::Profile;
 pub(super) async fn lab(process: Process) -> ToolResult {
     let words = process.texts();
     if words.is_empty() || ["help", "--help", "-h"].contains(&words[0].as_str()) {
-        process.out(frame::LAB_USAGE).await?;
+        process.out(session_input::LAB_USAGE).await?;
         return Ok(0);
     }
     if words[0] == "profile" {
@@ -19,7 +19,7 @@ pub(super) async fn lab(process: Process) -> ToolResult {
     if words[0] == "download" {
         return crate::download::download(&process).await;
     }
-    let result = match frame::parse_lab_words(&words) {
+    let result = match session_input::parse_lab_words(&words) {
         Ok(action) => process.kernel.act(action).await,
         Err(error) => Err(error),
     };

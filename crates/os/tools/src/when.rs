@@ -5,7 +5,7 @@
 //! days`, `next month`, `2 hours ago` and `yesterday`. Left out: other zone names, and a year
 //! alone.
 
-use proto::date::{civil, days};
+use golang::date::{civil, days};
 
 const SECOND_US: i64 = 1_000_000;
 const DAY_S: i64 = 86_400;

@@ -43,10 +43,11 @@ extern "C" {
 #[wasm_bindgen]
 pub fn console_init(options: &[u8]) {
     console_error_panic_hook::set_once();
-    let options: HostOptions = frame::decode(options).expect("the lab of this very build wrote it");
+    let options: HostOptions =
+        primitives::decode(options).expect("the lab of this very build wrote it");
     let mut host = Host::new(options);
     host.set_jq(std::rc::Rc::new(move |request| {
-        frame::decode(&run_jq(&frame::encode(request)).ok_or_else(jq_error)?)
+        primitives::decode(&run_jq(&primitives::encode(request)).ok_or_else(jq_error)?)
     }));
     HOST.set(Some(host));
 }
@@ -55,22 +56,23 @@ pub fn console_init(options: &[u8]) {
 #[wasm_bindgen]
 pub fn console_turn(bytes: &[u8]) -> Vec<u8> {
     let (now, inputs): (Micros, Vec<HostInput>) =
-        frame::decode(bytes).expect("the lab of this very build wrote it");
+        primitives::decode(bytes).expect("the lab of this very build wrote it");
     room::make();
     HOST.with_borrow_mut(|host| {
         let Some(host) = host else { return Vec::new() };
         let outputs = host.turn(now, inputs);
         let (prompts, next_wake, services) = (host.prompts(), host.next_wake(), host.services());
-        frame::encode(&ConsoleTurn { outputs, next_wake, prompts, services })
+        primitives::encode(&ConsoleTurn { outputs, next_wake, prompts, services })
     })
 }
 
 /// Answers a query outside the turns: [`actor::Ask`] in, [`actor::Answer`] out.
 #[wasm_bindgen]
 pub fn console_ask(bytes: &[u8]) -> Vec<u8> {
-    let question: actor::Ask = frame::decode(bytes).expect("the lab of this very build wrote it");
+    let question: actor::Ask =
+        primitives::decode(bytes).expect("the lab of this very build wrote it");
     HOST.with_borrow(|host| {
         let Some(host) = host else { return Vec::new() };
-        frame::encode(&host.ask(question))
+        primitives::encode(&host.ask(question))
     })
 }

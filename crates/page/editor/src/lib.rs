@@ -16,7 +16,7 @@ mod syntax;
 mod vim;
 mod window;
 
-use frame::editor::{Launch, Reply, Request};
+use session_input::editor::{Launch, Reply, Request};
 use std::collections::VecDeque;
 
 pub use buffer::Pos;

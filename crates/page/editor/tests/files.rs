@@ -2,7 +2,7 @@
 
 use crate::{launch, rows, status, type_keys, vi};
 use editor::{Editor, Effect};
-use frame::editor::{Launch, Reply, Request, WriteMode};
+use session_input::editor::{Launch, Reply, Request, WriteMode};
 
 fn write(name: &str, text: &str, mode: WriteMode) -> Vec<Effect> {
     vec![Effect::Request(Request::Write { name: name.into(), text: text.into(), mode })]

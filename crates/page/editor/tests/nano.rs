@@ -2,7 +2,7 @@
 
 use crate::{launch, rows, status, type_keys};
 use editor::{Editor, Effect};
-use frame::editor::{Reply, Request, WriteMode};
+use session_input::editor::{Reply, Request, WriteMode};
 
 fn nano() -> Editor {
     Editor::new(&launch("nano", "f"), "one\ntwo\nthree two\n")

@@ -2,7 +2,7 @@
 
 use crate::{launch, type_keys};
 use editor::{Editor, Effect, Highlight, Key};
-use frame::editor::Reply;
+use session_input::editor::Reply;
 
 const TEXT: &str =
     "größe: \"日本語\" (a [b] {c})\n\n\t- 😀 e\u{301}x\t12\n  \nif {\n  one two. three\n}\nend\n";

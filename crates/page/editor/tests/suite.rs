@@ -7,7 +7,7 @@ mod real_vim;
 mod screen;
 
 use editor::{Editor, Key, Row};
-use frame::editor::Launch;
+use session_input::editor::Launch;
 
 fn launch(program: &str, name: &str) -> Launch {
     Launch { program: program.into(), name: name.into(), is_writable: true, ..Launch::default() }

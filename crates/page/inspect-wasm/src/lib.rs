@@ -32,7 +32,7 @@ extern "C" {
 }
 
 fn send(response: &Response) {
-    respond(&frame::encode(response));
+    respond(&primitives::encode(response));
 }
 
 struct File {
@@ -73,7 +73,7 @@ impl Explorer {
 
     /// Responds to an encoded [`Request`].
     pub fn handle(&mut self, request: &[u8]) {
-        let request = frame::decode(request).expect("the page of the same build encoded it");
+        let request = primitives::decode(request).expect("the page of the same build encoded it");
         send(&self.answer(request).unwrap_or_else(Response::Failed));
     }
 }

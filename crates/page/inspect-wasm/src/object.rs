@@ -1,10 +1,10 @@
 //! Decodes a stored value for display and download, and masks Secrets.
 
 use apimachinery::{Value, protobuf, yaml};
-use frame::PairView;
-use frame::kubernetes::{DecodedValue, Piece};
 use inspect::Pair;
 use inspect_report::messages::Object;
+use key_query::PairView;
+use key_query::{DecodedValue, Piece};
 
 /// It is not valid base64, so the API server rejects a masked Secret instead of storing this.
 const MASK: &str = "<masked>";
@@ -177,7 +177,7 @@ mod tests {
         for key in ["/registry/secrets/a/db", "/elsewhere"] {
             for value in values {
                 let leaks = |reveals| {
-                    let sent = frame::encode(&decoded(key, value, reveals));
+                    let sent = primitives::encode(&decoded(key, value, reveals));
                     contains(&sent, b"hunter2") || contains(&sent, b"aHVudGVyMg")
                 };
                 assert!(!leaks(false) && leaks(true), "{key}");

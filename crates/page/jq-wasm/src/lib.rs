@@ -29,8 +29,9 @@ pub extern "C" fn jq_input(bytes: usize) -> *mut u8 {
 /// Runs the request in that buffer and returns the length of the answer.
 #[unsafe(no_mangle)]
 pub extern "C" fn jq_run() -> usize {
-    let request = frame::decode(&INPUT.take()).expect("the console of this very build wrote it");
-    let answer = frame::encode(&jq::run(&request));
+    let request =
+        primitives::decode(&INPUT.take()).expect("the console of this very build wrote it");
+    let answer = primitives::encode(&jq::run(&request));
     let bytes = answer.len();
     OUTPUT.set(answer);
     bytes

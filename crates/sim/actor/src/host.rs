@@ -4,13 +4,13 @@ use core::net::Ipv4Addr;
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use frame::{
-    Action, Completion, DrillAsk, DrillReply, Elsewhere, Judged, Look, Looked, Micros, Situation,
-    Step,
-};
+use host_query::{Completion, DrillAsk, DrillReply, Elsewhere, Judged, Situation, Step};
+use key_query::{Look, Looked};
 use member_config::{DiskFile, KeyFiles};
+use primitives::Micros;
 use proto::{Metadata, Profile, Status};
 use serde::{Deserialize, Serialize};
+use session_input::Action;
 
 use crate::firewall::Firewall;
 use crate::{Actor, MemberEnd, MemberNews, MemberStart, OpenSocket, Socket};
@@ -148,7 +148,7 @@ pub enum Ask {
     Judge { step: Step, situation: Option<Box<Situation>> },
     /// Requests a drill, or the list of drills to repeat.
     Drill(DrillAsk),
-    /// A [`frame::kubernetes::KubeAsk`], which only a machine with Kubernetes reads.
+    /// A `KubeAsk`, which only a machine with Kubernetes reads.
     Kubernetes(Vec<u8>),
 }
 
@@ -163,7 +163,7 @@ pub enum Answer {
     /// The error describes the part of the step that cannot be parsed.
     Judged(Result<Judged, String>),
     Drill(Result<Box<DrillReply>, String>),
-    /// A [`frame::kubernetes::KubeTold`]; empty without Kubernetes.
+    /// A `KubeTold`; empty without Kubernetes.
     Kubernetes(Vec<u8>),
 }
 
@@ -231,7 +231,7 @@ pub enum HostInput {
     /// Answer to [`HostOutput::ReadVolumes`].
     Volumes { call: u64, volumes: Vec<Volume> },
     /// A request from the open editor of [`HostOutput::Edit`].
-    Editor { edit: u64, request: frame::editor::Request },
+    Editor { edit: u64, request: session_input::editor::Request },
     /// A file from the user's computer, for the console's working directory. It is reported like a
     /// command line with the number `exec`.
     Upload { exec: u64, name: String, content: Option<Bytes> },
@@ -306,7 +306,7 @@ pub enum HostOutput {
     /// only an observation: it has no effect on the run and is not part of the trace hash.
     LineCall { exec: u64, call: u64 },
     /// An event for the editor of [`HostOutput::Edit`].
-    Editor { exec: u64, edit: u64, event: frame::editor::Event },
+    Editor { exec: u64, edit: u64, event: session_input::editor::Event },
     /// The line `exec` offers a file to the user.
     Download { exec: u64, name: String, content: Bytes },
 }

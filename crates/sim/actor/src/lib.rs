@@ -9,7 +9,6 @@ mod host;
 mod member;
 mod socket;
 
-pub use frame::Micros;
 pub use host::{
     Answer, Ask, Console, ConsoleTurn, DataDir, HostInput, HostOptions, HostOutput, OpenFileChange,
     Prompt, Volume,
@@ -18,6 +17,7 @@ pub use member::{
     Flaws, KeyPaths, MemberEnd, MemberNews, MemberStart, PeerTls, Question, Stranger, UnfitVersion,
 };
 pub use member_config::KeyFiles;
+pub use primitives::Micros;
 pub use socket::{OpenSocket, Socket, SocketOwner, authority};
 
 /// A deterministic actor: its outputs depend only on its inputs and their times. It uses no OS

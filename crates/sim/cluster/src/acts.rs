@@ -1,9 +1,9 @@
 //! Actions that users and scripts run against the cluster: on processes, data directories and
 //! network partitions.
 
-use frame::{Action, Kind};
 use member::{Input, MemberConfig, TICK_US, Trace};
 use proto::Profile;
+use session_input::{Action, Kind};
 
 use crate::events::role_text;
 use crate::outside::Outside;

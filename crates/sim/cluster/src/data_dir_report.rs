@@ -7,9 +7,9 @@ use std::collections::BTreeSet;
 
 use bolt::Db;
 use bytes::Bytes;
-use frame::control_plane::{DataDirReport, EmptyStart};
 use prost::Message;
 use proto::mvccpb::KeyValue;
+use world_view::{DataDirReport, EmptyStart};
 
 use crate::World;
 use crate::slot::MemberSlot;

@@ -4,9 +4,9 @@
 //! The latency of a slow disk is a pure function of (seed, member, operation number). Bit rot flips
 //! one stored bit, even under a running member, and can be repaired until that byte is overwritten.
 
-use frame::{Action, DiskFault, Kind};
 use member::chance::{Purpose, draw_range};
 use member::{DiskOp, Input, Output, PlantedBug};
+use session_input::{Action, DiskFault, Kind};
 
 use crate::MemberEnd;
 use crate::disk::{Crash, Tear};

@@ -2,7 +2,8 @@
 
 use std::collections::VecDeque;
 
-use frame::{LogKind, LogLine, Role};
+use primitives::Role;
+use world_view::{LogKind, LogLine};
 
 use crate::Micros;
 

@@ -1,7 +1,7 @@
 //! The newest call of each recent command line on a host, for the terminal's status line and the
 //! diagram. Calls of services, containers and background jobs are not recorded.
 
-use frame::{CallView, Outcome};
+use world_view::{CallView, Outcome};
 
 use crate::Micros;
 

@@ -61,7 +61,7 @@ impl World {
         for at in there {
             self.end(time, at, MemberEnd::Killed);
             let slot = &mut self.members[usize::from(at)];
-            slot.reason = frame::LOST.into();
+            slot.reason = world_view::LOST.into();
             if !slot.data_dir.is_empty() {
                 slot.disk.wipe();
                 self.disk_tally.lost += 1;

@@ -1,8 +1,8 @@
 //! Message delivery between actors: raft messages between members, and client calls and replies.
 
 use bytes::Bytes;
-use frame::MessageKind;
 use member::{CallId, Input};
+use primitives::MessageKind;
 use proto::{Metadata, Status};
 
 use crate::flights::FlightRecord;

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use frame::MessageKind;
 use member::chance::{Purpose, draw_range};
+use primitives::MessageKind;
 
 use crate::{ActorId, Micros};
 

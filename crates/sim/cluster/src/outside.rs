@@ -8,8 +8,8 @@
 
 use std::collections::BTreeSet;
 
-use frame::LinkView;
 use member::Input;
+use world_view::LinkView;
 
 use crate::messages::{Question, Sent};
 use crate::slot::MemberSlot;

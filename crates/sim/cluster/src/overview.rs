@@ -5,9 +5,11 @@
 
 use std::collections::VecDeque;
 
-use frame::{LogKind, LogLine, Role, StepWhat};
 use member::Input;
+use primitives::Role;
+use session_input::StepWhat;
 use timeline::overview::{Mark, MarkKind, Overview, Query, Span};
+use world_view::{LogKind, LogLine};
 
 use crate::slot::{Facts, Process};
 use crate::{ActorId, Micros, World};
@@ -84,13 +86,13 @@ impl World {
     pub(crate) fn ask_overview(&self, query: Query) -> Vec<u8> {
         let Recorder { spans, marks, steps, .. } = &self.overview;
         match query {
-            Query::All => frame::encode(&Overview {
+            Query::All => primitives::encode(&Overview {
                 spans: spans.iter().cloned().collect(),
                 marks: marks.iter().cloned().collect(),
             }),
             Query::PreviousStep(what) => {
                 let mut ends = steps[what as usize].into_iter();
-                frame::encode(&ends.find(|end_us| (1..self.now()).contains(end_us)))
+                primitives::encode(&ends.find(|end_us| (1..self.now()).contains(end_us)))
             }
         }
     }

@@ -8,11 +8,11 @@
 use std::collections::BTreeMap;
 
 use core::net::Ipv4Addr;
-use frame::Lock;
 use member::tls_policy::{self, Rejection};
 use member::{Input, KeyFiles, KeyUse, TlsInfo};
 use pki::handshake::ClientFault;
 use pki::{Certificate, ExtKeyUsage, KeyPair, VerifyOptions, pool, verify};
+use world_view::Lock;
 
 use crate::queue::Event;
 use crate::slot::MemberSlot;

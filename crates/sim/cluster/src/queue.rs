@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use frame::Action;
 use member::Input;
+use session_input::Action;
 
 use crate::{HostInput, Micros};
 

@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use frame::MessageKind;
+use primitives::MessageKind;
 use timeline::sequence::{Change, Lane, Message, Partition, Process, Query, Sequence};
 
 use crate::flights::FlightRecord;
@@ -242,7 +242,7 @@ impl World {
             crate::Process::Crashed => Process::Crashed,
             crate::Process::Stopped => match slot.reason.as_str() {
                 reason if reason == MemberEnd::Killed.reason() => Process::Killed,
-                frame::LOST => Process::Killed,
+                world_view::LOST => Process::Killed,
                 reason if reason.starts_with("removed") => Process::Removed,
                 _ => Process::Stopped,
             },

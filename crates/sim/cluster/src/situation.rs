@@ -1,6 +1,6 @@
 //! A read-only summary of members, links and time, used to check drills and lessons.
 
-use frame::{MemberFacts, Situation};
+use host_query::{MemberFacts, Situation};
 
 use crate::view::status;
 use crate::{ActorId, World};

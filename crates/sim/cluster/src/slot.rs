@@ -1,7 +1,7 @@
 //! The world's state for each actor.
 
-use frame::Role;
 use member::{ClusterVersion, Input, MemberConfig, MemberInfo};
+use primitives::Role;
 use proto::{Listener, Metadata};
 
 use core::net::Ipv4Addr;

@@ -1,8 +1,8 @@
 //! Members started by a program on a host (`etcd ...`): how they get a slot in the world, and how
 //! the program learns that they have ended.
 
-use frame::{Action, Kind};
 use member::{Input, MemberConfig, MemberInfo};
+use session_input::{Action, Kind};
 
 use crate::data_dirs::DirKey;
 use crate::disk::Disk;

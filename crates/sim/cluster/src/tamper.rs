@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use frame::MessageKind;
 use member::PlantedBug;
+use primitives::MessageKind;
 use prost::Message;
 use proto::etcdserverpb::{
     LeaseGrantRequest, LeaseGrantResponse, RangeRequest, RangeResponse, TxnRequest, WatchResponse,

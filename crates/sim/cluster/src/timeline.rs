@@ -8,10 +8,10 @@ impl World {
     /// The encoded answer to an encoded [`Query`]. Empty if the query is malformed or is for
     /// the members.
     pub fn ask_timeline(&self, question: &[u8]) -> Vec<u8> {
-        match frame::decode(question) {
+        match primitives::decode(question) {
             Ok(Query::Overview(query)) => self.ask_overview(query),
-            Ok(Query::Metrics(range)) => frame::encode(&self.metrics.answer(range)),
-            Ok(Query::Sequence(query)) => frame::encode(&self.sequence(&query)),
+            Ok(Query::Metrics(range)) => primitives::encode(&self.metrics.answer(range)),
+            Ok(Query::Sequence(query)) => primitives::encode(&self.sequence(&query)),
             Ok(Query::History(_)) | Err(_) => Vec::new(),
         }
     }

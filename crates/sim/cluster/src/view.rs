@@ -2,8 +2,9 @@
 
 use core::net::Ipv4Addr;
 
-use frame::{Flight, Frame, LinkView, LogCell, MemberView, MessageKind, PeerView, Role, Status};
 use member::{MemberInfo, MemberStatus, order};
+use primitives::{MessageKind, Role, Status};
+use world_view::{Flight, Frame, LinkView, LogCell, MemberView, PeerView};
 
 use crate::flights::FlightRecord;
 use crate::slot::{Facts, MemberSlot, Process};
@@ -46,12 +47,12 @@ impl World {
     }
 
     /// The newest call that a command line on this host made.
-    pub fn last_call(&self, host: u16) -> Option<frame::CallView> {
+    pub fn last_call(&self, host: u16) -> Option<world_view::CallView> {
         self.hosts[usize::from(host)].line_calls.newest().cloned()
     }
 
     /// The newest call that the recent command line `exec` made, on any host.
-    pub fn last_call_of_line(&self, exec: u64) -> Option<frame::CallView> {
+    pub fn last_call_of_line(&self, exec: u64) -> Option<world_view::CallView> {
         self.hosts.iter().find_map(|host| host.line_calls.of_line(exec)).cloned()
     }
 
@@ -74,7 +75,7 @@ impl World {
     }
 
     /// The newest lines of the event log, oldest first.
-    pub fn log_tail(&self, count: usize) -> Vec<frame::LogLine> {
+    pub fn log_tail(&self, count: usize) -> Vec<world_view::LogLine> {
         self.log.tail(count)
     }
 
@@ -101,7 +102,7 @@ impl World {
         (0..self.members.len() as u16)
             .filter(|at| is_one(&self.members[usize::from(*at)]))
             .filter(|at| self.process(*at).is_alive())
-            .filter(|at| self.facts(*at).role == frame::Role::Leader)
+            .filter(|at| self.facts(*at).role == primitives::Role::Leader)
             .max_by_key(|at| self.facts(*at).term)
     }
 

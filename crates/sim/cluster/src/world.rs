@@ -13,9 +13,10 @@ mod plan;
 
 use std::collections::BTreeMap;
 
-use frame::{Action, Loss};
 use member::{CallId, Input, MemberConfig, PeerConfig};
 use serde::{Deserialize, Serialize};
+use session_input::Action;
+use world_view::Loss;
 
 use crate::checkers::{Checkers, Tally};
 use crate::data_dirs::DirKey;

@@ -3,8 +3,9 @@
 #![allow(clippy::unwrap_used)] // a test: a panic is its answer
 
 use cluster::{Batch, World, WorldOptions, run_member};
-use frame::{Action, Kind, MessageKind};
 use member::{Input, Member, MemberConfig, PeerConfig, Profile};
+use primitives::MessageKind;
+use session_input::{Action, Kind};
 use timeline::metrics::{Metrics, Range, Rule, Sample};
 use timeline::overview::{self, MarkKind, Overview};
 use timeline::sequence::{Message, Process, Query};
@@ -138,8 +139,8 @@ fn metrics_show_an_outage_and_a_restart_whatever_the_windows() {
         cluster.act(Kind::Kill, &old);
         cluster.act(Kind::Pause, &other);
         cluster.run_until(90_500_000);
-        let question = frame::encode(&timeline::Query::Metrics(Range::FiveMinutes));
-        let metrics: Metrics = frame::decode(&cluster.world.ask_timeline(&question)).unwrap();
+        let question = primitives::encode(&timeline::Query::Metrics(Range::FiveMinutes));
+        let metrics: Metrics = primitives::decode(&cluster.world.ask_timeline(&question)).unwrap();
         (metrics, old, other)
     };
     let (whole, old, other) = metrics(u64::MAX);
@@ -170,8 +171,8 @@ fn the_overview_follows_the_leader_with_a_quorum_whatever_the_windows() {
         cluster.act(Kind::Kill, &first);
         cluster.run_until(9_500_000);
         cluster.act(Kind::Start, &first);
-        let question = frame::encode(&timeline::Query::Overview(overview::Query::All));
-        frame::decode::<Overview>(&cluster.world.ask_timeline(&question)).unwrap()
+        let question = primitives::encode(&timeline::Query::Overview(overview::Query::All));
+        primitives::decode::<Overview>(&cluster.world.ask_timeline(&question)).unwrap()
     };
     let whole = overview(u64::MAX);
     assert_eq!(whole, overview(1));

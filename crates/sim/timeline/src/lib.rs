@@ -12,7 +12,7 @@ pub mod sequence;
 
 use serde::{Deserialize, Serialize};
 
-/// The question of [`frame::ToLab::Timeline`].
+/// The question of the page's `Timeline` message.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Query {
     Overview(overview::Query),

@@ -1,7 +1,8 @@
 //! The overview of a run that the timeline draws: its leaders, elections and faults.
 
-use frame::{Micros, StepWhat};
+use primitives::Micros;
 use serde::{Deserialize, Serialize};
+use session_input::StepWhat;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Query {

@@ -1,6 +1,6 @@
 //! The data of the sequence diagram: messages, the members' states and partitions over time.
 
-use frame::{MessageKind, Micros, Role};
+use primitives::{MessageKind, Micros, Role};
 use serde::{Deserialize, Serialize};
 
 /// Asks for the newest part of the run up to a time.

@@ -6,7 +6,7 @@ mod targets;
 mod tests;
 mod tree;
 
-use frame::{Alignment, Block, Inline};
+use lesson_data::{Alignment, Block, Inline};
 use pulldown_cmark::{CodeBlockKind, Event, LinkType, Tag};
 
 use crate::sources::Images;

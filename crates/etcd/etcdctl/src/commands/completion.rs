@@ -3,7 +3,7 @@
 
 use std::fmt::Write;
 
-use crate::cobra::{Command, Path, full_name, leaf};
+use crate::command_tree::{Command, Path, full_name, leaf};
 use crate::commands::Run;
 use crate::exit::Exit;
 use crate::process::{Invocation, flags_with_help, not_yet};

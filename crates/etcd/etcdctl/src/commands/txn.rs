@@ -9,7 +9,7 @@ use proto::{Profile, method};
 use super::watch::next_line;
 use super::{Run, del, get, line, put};
 use crate::client::{Deadline, Retry};
-use crate::cobra;
+use crate::command_tree;
 use crate::data_dir::panic;
 use crate::exit::Exit;
 use crate::help;
@@ -108,14 +108,14 @@ async fn operation(invocation: &Invocation<'_>, line: &str) -> Result<RequestOp,
     }
     let invalid = || Exit::bad_input(format!("invalid txn request: {line}"));
     let profile = invocation.profile();
-    let (path, words) = cobra::find(&OPERATIONS, profile, &words).map_err(|_| invalid())?;
+    let (path, words) = command_tree::find(&OPERATIONS, profile, &words).map_err(|_| invalid())?;
     let mut flags = flags_with_help(&path, profile);
     let parsed = flags.parse(&words);
     let Some(args) = parsed.ok().filter(|_| !flags.bool("help")) else {
         invocation.stderr(help::usage(&path, &flags, profile) + "\n");
         return Err(invalid());
     };
-    let run = cobra::leaf(&path).run;
+    let run = command_tree::leaf(&path).run;
     let inner =
         Invocation { system: invocation.system, run, flags, args, words, tool: invocation.tool };
     let request = match run {

@@ -4,7 +4,7 @@
 use proto::Profile;
 
 use crate::tree::WATCH;
-use golang::pflag::FlagSet;
+use cobra::pflag::FlagSet;
 
 const BAD_NUMBER: &str = "bad number of arguments";
 const BOTH_KEYS: &str = "bad number of arguments (found conflicting environment key)";

@@ -1,9 +1,9 @@
 //! `-w json`: one line, as Go's encoding/json prints the messages' structs: fields in order of
 //! their tags, empty ones left out.
 
+use golang::base64::encode_padded;
 use proto::Profile;
 use proto::authpb::Permission;
-use proto::base64::encode_padded;
 use proto::etcdserverpb::{
     AlarmMember, DowngradeInfo, HashKvResponse, Member, MemberListResponse, ResponseHeader,
     StatusResponse, TxnResponse,

@@ -71,7 +71,7 @@ mod tests {
     use proto::mvccpb::KeyValue;
 
     use super::*;
-    use proto::base64::encode_padded;
+    use golang::base64::encode_padded;
 
     #[test]
     fn replies_are_the_bytes_that_etcd_sent() {

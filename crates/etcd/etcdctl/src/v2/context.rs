@@ -1,8 +1,8 @@
 //! Shared support for v2 commands (`ctlv2/command/util.go`, `error.go`): client setup from flags
 //! and variables, timeouts, passwords and error output.
 
+use golang::base64::encode_padded;
 use proto::Profile;
-use proto::base64::encode_padded;
 
 use super::cli::Parsed;
 use super::http::{Client, Config, Failure};

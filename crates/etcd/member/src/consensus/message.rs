@@ -1,6 +1,6 @@
 //! Labels raft messages for the diagram and the event log, and merges messages to the same peer.
 
-use frame::MessageKind;
+use primitives::MessageKind;
 use raft::eraftpb::{Message, MessageType};
 
 use crate::io::PeerLabel;

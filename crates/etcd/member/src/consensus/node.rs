@@ -341,12 +341,12 @@ impl Node {
         self.raw.raft.state == StateRole::Leader
     }
 
-    pub(super) fn role(&self) -> frame::Role {
+    pub(super) fn role(&self) -> primitives::Role {
         match self.raw.raft.state {
-            StateRole::Follower => frame::Role::Follower,
-            StateRole::PreCandidate => frame::Role::PreCandidate,
-            StateRole::Candidate => frame::Role::Candidate,
-            StateRole::Leader => frame::Role::Leader,
+            StateRole::Follower => primitives::Role::Follower,
+            StateRole::PreCandidate => primitives::Role::PreCandidate,
+            StateRole::Candidate => primitives::Role::Candidate,
+            StateRole::Leader => primitives::Role::Leader,
         }
     }
 

@@ -12,7 +12,7 @@ impl Consensus {
     pub(crate) fn status(&self, label: impl Fn(&Bytes) -> String) -> MemberStatus {
         let node = &self.node;
         let (votes_granted, votes_refused) = node.votes();
-        let cells = node.log().tail(frame::LOG_CELLS_MAX).iter().map(|entry| StatusCell {
+        let cells = node.log().tail(primitives::LOG_CELLS_MAX).iter().map(|entry| StatusCell {
             index: entry.index,
             term: entry.term,
             label: match is_conf_change(entry) {

@@ -30,7 +30,7 @@ impl<'a> Standing<'a> {
         self.consensus.node.is_leader()
     }
 
-    pub(crate) fn role(self) -> frame::Role {
+    pub(crate) fn role(self) -> primitives::Role {
         self.consensus.node.role()
     }
 

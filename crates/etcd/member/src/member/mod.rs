@@ -16,7 +16,7 @@ use std::sync::Arc;
 
 use auth::TokenProvider;
 use bytes::Bytes;
-use frame::MessageKind;
+use primitives::MessageKind;
 use proto::Profile;
 
 use crate::DiskFile;
@@ -100,7 +100,7 @@ impl Member {
 
     /// Inspects the stored data; `None` while the member is not running. This is not an input, so
     /// it has no effect on counters, traces or pending requests.
-    pub fn look(&self, look: &frame::Look) -> Option<frame::Looked> {
+    pub fn look(&self, look: &key_query::Look) -> Option<key_query::Looked> {
         let running = self.running.as_ref()?;
         let Owner { member_id, cluster_id } = running.owner;
         Some(running.state.look(look, member_id, cluster_id))
@@ -126,7 +126,7 @@ struct Running {
     /// entry's index.
     parked: Vec<(u64, Input)>,
     /// (role, term, leader) and vote as last traced.
-    traced: (frame::Role, u64, u64),
+    traced: (primitives::Role, u64, u64),
     traced_vote: (u64, u64),
     /// The cluster version that last passed the compatibility check.
     cluster_version: ClusterVersion,
@@ -170,7 +170,7 @@ impl Running {
         let consensus = Consensus::new(&config, found)?;
         let standing = consensus.standing();
         let mut running = Running {
-            traced: (frame::Role::Follower, 0, 0),
+            traced: (primitives::Role::Follower, 0, 0),
             traced_vote: (standing.term(), standing.vote()),
             consensus,
             state,
@@ -545,10 +545,10 @@ impl Running {
     }
 
     /// A learner is shown as one, whatever raft calls it.
-    fn role(&self) -> frame::Role {
+    fn role(&self) -> primitives::Role {
         let own = self.state.membership().get(self.owner.member_id);
         match own.is_some_and(|member| member.is_learner) {
-            true => frame::Role::Learner,
+            true => primitives::Role::Learner,
             false => self.consensus.standing().role(),
         }
     }

@@ -1,7 +1,7 @@
 //! Read-only inspection of this member's stored data, for completion, panels, drills and lessons.
 //! It is not an input, so it has no effect on counters, traces or pending requests.
 
-use frame::{
+use key_query::{
     AuthView, KnownMember, LeaseView, Look, LookRange, Looked, NodeView, PairView, PairsView,
     PermissionView,
 };

@@ -94,7 +94,7 @@ fn a_snapshot_has_the_same_chunks_as_over_grpc() {
     let over_grpc = lab.open(0, method::maintenance::SNAPSHOT);
     lab.say(over_grpc, &SnapshotRequest {});
     let chunks: Vec<SnapshotResponse> = lab.heard(over_grpc);
-    let wanted: Vec<_> = chunks.iter().map(|it| proto::base64::encode_padded(&it.blob)).collect();
+    let wanted: Vec<_> = chunks.iter().map(|it| golang::base64::encode_padded(&it.blob)).collect();
 
     let over_http = post(&mut lab, "maintenance/snapshot", &json!({}));
     let (status, lines) = response(&mut lab, over_http).unwrap();

@@ -245,7 +245,7 @@ fn a_learner_replicates_rejects_most_calls_and_is_promoted() {
     let mut lab = Lab::new(3);
     lab.put(0, "a", "1");
     let new = lab.join(0, true);
-    assert_eq!(lab.status(new).role, frame::Role::Learner);
+    assert_eq!(lab.status(new).role, primitives::Role::Learner);
     // A learner serves only Status and serializable reads.
     let refused = status(Code::Unavailable, "etcdserver: rpc not supported for learner");
     let answer: Result<PutResponse, _> = lab.call(new, method::kv::PUT, &put("a", "2"));

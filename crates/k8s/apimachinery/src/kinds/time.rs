@@ -2,8 +2,8 @@
 //!
 //! Left out: formatting in zones other than UTC, years beyond four digits.
 
+use golang::date::{DAY_S, civil, days};
 use golang::quote::quote;
-use proto::date::{DAY_S, civil, days};
 
 /// A moment, in seconds since 1970 and nanoseconds.
 pub type Moment = (i64, i32);

@@ -1,7 +1,7 @@
 //! Emulates a round trip through an object's Go type: unknown fields are dropped, values are
 //! canonicalised, and fields that Go always writes are added. Errors are `encoding/json`'s.
 
-use proto::base64::{decode_padded, encode_padded};
+use golang::base64::{decode_padded, encode_padded};
 use serde_json::{Map, Value};
 
 use super::{Field, Kind, Shape, TABLE, Type, quantity, time};

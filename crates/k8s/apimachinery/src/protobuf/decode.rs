@@ -1,7 +1,7 @@
 //! Decodes protobuf into objects. The input is untrusted: any etcd client can write arbitrary
 //! bytes.
 
-use proto::base64::encode_padded;
+use golang::base64::encode_padded;
 use serde_json::{Map, Value};
 
 use super::wire::{BYTES, Part, VARINT, block, part, skip, varint};

@@ -1,6 +1,6 @@
 //! Encodes objects normalised by `kinds::typed` as protobuf.
 
-use proto::base64::decode_padded;
+use golang::base64::decode_padded;
 use serde_json::{Map, Value};
 
 use super::wire::{put_block, put_number};

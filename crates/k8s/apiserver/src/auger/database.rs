@@ -7,7 +7,7 @@ use apimachinery::json::compact;
 use apimachinery::{ResourceExt, Value, protobuf};
 use bolt::Db;
 use bytes::Bytes;
-use golang::pflag::FlagSet;
+use cobra::pflag::FlagSet;
 use prost::Message;
 use proto::mvccpb::KeyValue;
 

@@ -6,8 +6,8 @@ mod database;
 mod help;
 
 use apimachinery::{ResourceExt, Value, kinds, protobuf, yaml};
-use golang::cobra::suggestions;
-use golang::pflag::{FlagSet, Kind, Spec};
+use cobra::pflag::{FlagSet, Kind, Spec};
+use cobra::suggestions;
 use posix::{Process, ToolResult};
 
 /// Each command, and whether the lab has it.

@@ -62,7 +62,7 @@ pub(crate) fn fill(object: &mut Value) {
     {
         for (name, text) in texts {
             let bytes = text.text().as_bytes();
-            object["data"][name] = proto::base64::encode_padded(bytes).into();
+            object["data"][name] = golang::base64::encode_padded(bytes).into();
         }
         object.as_object_mut().map(|fields| fields.remove("stringData"));
     }

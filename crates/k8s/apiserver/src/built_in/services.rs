@@ -9,7 +9,7 @@ use core::net::Ipv4Addr;
 use std::collections::BTreeSet;
 
 use apimachinery::{ResourceExt, Value};
-use proto::base64::encode_padded;
+use golang::base64::encode_padded;
 use serde_json::json;
 
 use crate::answer::{Cause, Outcome, internal};

@@ -4,9 +4,9 @@
 //! Left out: `kms`, which needs an external plugin and is reported as unsupported.
 
 use apimachinery::{ResourceExt, Value, yaml};
+use golang::base64::decode_padded;
 use golang::json::{Object, array, string};
 use golang::quote::quote;
-use proto::base64::decode_padded;
 
 use super::ciphers::Cipher;
 use crate::answer::Cause;

@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use apimachinery::protobuf;
+use golang::base64::decode_padded;
 use posix::Kernel;
-use proto::base64::decode_padded;
 
 use super::*;
 use crate::tests::bench::Bench;

@@ -9,7 +9,7 @@ use std::rc::Rc;
 use bytes::Bytes;
 use certs::{DialError, Peer};
 use client_go::Reachability;
-use frame::control_plane::Connection;
+use kube_report::control_plane::Connection;
 use pki::handshake::ClientConfig;
 use posix::{CallResult, Kernel, Stream};
 use prost::Message;

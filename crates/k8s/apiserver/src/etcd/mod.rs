@@ -10,8 +10,8 @@ use std::rc::Rc;
 
 use apimachinery::status::Status;
 use bytes::Bytes;
-use frame::kubernetes::WriteView;
 use golang::klog;
+use kube_report::WriteView;
 use posix::Kernel;
 use proto::etcdserverpb::request_op::Request;
 use proto::etcdserverpb::{

@@ -3,7 +3,7 @@
 //! They are parsed and validated so that kubeadm's manifest works unchanged. The server logs that
 //! they have no effect.
 
-use golang::pflag::{Kind, Spec};
+use cobra::pflag::{Kind, Spec};
 
 const fn idle(name: &'static str, kind: Kind) -> Spec {
     let default = match kind {

@@ -2,7 +2,7 @@
 
 mod idle;
 
-use golang::pflag::{FlagSet, Kind, Spec};
+use cobra::pflag::{FlagSet, Kind, Spec};
 
 use idle::IDLE;
 

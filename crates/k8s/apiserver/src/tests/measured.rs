@@ -1,7 +1,7 @@
 //! Test data recorded from a real API server. It is outside the repository and may be missing.
 
 use apimachinery::{Value, protobuf};
-use proto::base64::decode_padded;
+use golang::base64::decode_padded;
 
 /// Built-in objects of a whole cluster, by key, without a volume that only one vendor's server adds.
 pub(crate) fn objects() -> Vec<(String, Value)> {

@@ -149,7 +149,7 @@ impl<'p> Source<'p> {
         let data = of[format!("{field}-data")].text();
         let name = of[field].text();
         if !data.is_empty() {
-            return Ok(proto::base64::decode_padded(data));
+            return Ok(golang::base64::decode_padded(data));
         }
         if name.is_empty() {
             return Ok(None);

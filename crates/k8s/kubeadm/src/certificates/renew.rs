@@ -2,9 +2,9 @@
 //! (`phases/certs/renewal`).
 
 use apimachinery::yaml;
+use golang::base64::encode_padded;
 use pki::Certificate;
 use pki::extension::Content;
-use proto::base64::encode_padded;
 
 use super::disk;
 use super::make::{Wanted, new_key, signed};

@@ -6,7 +6,7 @@
 
 use apimachinery::{ResourceExt, Value, yaml};
 use client_go::jws;
-use proto::base64::encode_padded;
+use golang::base64::encode_padded;
 use serde_json::json;
 
 use crate::api::{Client, poll};

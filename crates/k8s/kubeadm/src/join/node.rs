@@ -3,7 +3,7 @@
 
 use apimachinery::ResourceExt;
 use apimachinery::yaml;
-use proto::base64::decode_padded;
+use golang::base64::decode_padded;
 
 use super::{Join, control_plane};
 use crate::api::{path, poll};

@@ -298,7 +298,7 @@ fn signed(info: &Value, objects: &BTreeMap<String, Value>) -> Value {
     let tokens = objects.iter().filter(|(path, _)| path.contains("/secrets/bootstrap-token-"));
     for (_, token) in tokens {
         let data = |key: &str| {
-            let bytes = token["data"][key].as_str().and_then(proto::base64::decode_padded);
+            let bytes = token["data"][key].as_str().and_then(golang::base64::decode_padded);
             String::from_utf8(bytes.unwrap_or_default()).unwrap()
         };
         if data("usage-bootstrap-signing") == "true" {

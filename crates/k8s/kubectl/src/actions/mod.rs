@@ -14,11 +14,11 @@ mod rollout;
 mod set;
 mod taint;
 
-use crate::cobra::{Command, Run};
+use crate::command_tree::{Command, Run};
 use crate::commands::program;
 use crate::flags::{self, Groups};
 use crate::generate::{RUN, autoscale, expose};
-use golang::pflag::Spec;
+use cobra::pflag::Spec;
 
 /// Appends a command's own flags to the shared ones.
 const fn with<const COUNT: usize>(

@@ -422,7 +422,7 @@ async fn credentials(context: &Context, server: &Server) -> Outcome<Vec<Header>>
         let line = context.process.stdin().line().await.unwrap_or_default().0;
         password = String::from_utf8_lossy(&line).trim().to_string();
     }
-    let pair = proto::base64::encode_padded(format!("{name}:{password}").as_bytes());
+    let pair = golang::base64::encode_padded(format!("{name}:{password}").as_bytes());
     headers.push(Header::new("Authorization", format!("Basic {pair}")));
     Ok(headers)
 }
@@ -449,7 +449,7 @@ fn tls_config(process: &Process, server: &Server) -> Result<ClientConfig, String
 fn material(process: &Process, stanza: &Stanza, field: &str) -> Result<Option<Vec<u8>>, String> {
     let data = stanza.text(&format!("{field}-data"));
     if !data.is_empty() {
-        return Ok(proto::base64::decode_padded(data));
+        return Ok(golang::base64::decode_padded(data));
     }
     let name = stanza.text(field);
     if name.is_empty() {

@@ -1,10 +1,10 @@
 //! Unimplemented flags of implemented commands. For whole commands see
-//! [`crate::cobra::Run::Absent`].
+//! [`crate::command_tree::Run::Absent`].
 //!
 //! Each such flag is rejected by name. Flags that could not affect the result here are silently
 //! accepted.
 
-use golang::pflag::FlagSet;
+use cobra::pflag::FlagSet;
 
 /// Unimplemented flags by command. Those of `kubectl` are global.
 const FLAGS: &[(&str, &str)] = &[

@@ -34,14 +34,14 @@ mod waiting;
 mod watch;
 mod write;
 
-use crate::cobra::{Command, Run};
+use crate::command_tree::{Command, Run};
 use crate::flags;
 use crate::generate::GENERATORS;
 
 /// Wraps an async function as a `Run::Program`.
 macro_rules! program {
     ($run:path) => {
-        crate::cobra::Run::Program(|context| Box::pin($run(context)))
+        crate::command_tree::Run::Program(|context| Box::pin($run(context)))
     };
 }
 pub(crate) use program;

@@ -2,9 +2,9 @@
 
 use apimachinery::age::human;
 use apimachinery::{ResourceExt, Value};
+use golang::base64::decode_padded;
 use pki::extension::{AlternativeName, Content};
 use pki::{Request, pem};
-use proto::base64::decode_padded;
 
 use super::config::{cluster_head, conditions};
 use super::page::Page;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use apimachinery::{ResourceExt, Value};
-use proto::base64::decode_padded;
+use golang::base64::decode_padded;
 
 use super::page::Page;
 use super::related::Describer;

@@ -2,7 +2,7 @@
 
 use apimachinery::Value;
 use apimachinery::age::{human, parse_time};
-use proto::date::{DAY_S, civil, days};
+use golang::date::{DAY_S, civil, days};
 
 const WEEKDAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 const MONTHS: [&str; 12] =

@@ -3,7 +3,7 @@
 
 mod around;
 
-use golang::pflag::{Kind, Spec};
+use cobra::pflag::{Kind, Spec};
 
 pub(crate) use around::*;
 

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use apimachinery::{Value, resources};
-use golang::pflag::{Kind, Spec};
+use cobra::pflag::{Kind, Spec};
 use serde_json::json;
 
 use super::object::{metadata, name, set_unless_empty};

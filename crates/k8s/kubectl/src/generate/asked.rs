@@ -5,7 +5,7 @@
 //! `--field-manager`, ...), sends the objects and prints them.
 
 use apimachinery::Value;
-use golang::pflag::{FlagSet, Spec};
+use cobra::pflag::{FlagSet, Spec};
 
 /// A command that makes objects from flags.
 pub(crate) struct Generator {

@@ -2,7 +2,7 @@
 //! object.
 
 use apimachinery::{ResourceExt, Value};
-use golang::pflag::{Kind, Spec};
+use cobra::pflag::{Kind, Spec};
 use serde_json::json;
 
 use super::GeneratorArgs;

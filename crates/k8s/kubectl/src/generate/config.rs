@@ -2,10 +2,10 @@
 
 use apimachinery::Value;
 use apimachinery::selector::names::data_key;
+use cobra::pflag::{Kind, Spec};
+use golang::base64::encode_padded;
 use golang::json;
-use golang::pflag::{Kind, Spec};
 use golang::quote::quote;
-use proto::base64::encode_padded;
 use serde_json::{Map, json};
 
 use super::object::{metadata, name, set_unless_empty};

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use apimachinery::{ResourceExt, Value};
-use golang::pflag::{Kind, Spec};
+use cobra::pflag::{Kind, Spec};
 use golang::quote::quote;
 use serde_json::json;
 

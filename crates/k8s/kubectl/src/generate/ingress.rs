@@ -1,7 +1,7 @@
 //! `create ingress`, whose rules read `host/path=service:port[,tls[=secret]]`.
 
 use apimachinery::Value;
-use golang::pflag::{Kind, Spec};
+use cobra::pflag::{Kind, Spec};
 use serde_json::{Map, json};
 
 use super::object::{int_or_string, metadata, name, set_unless_empty};

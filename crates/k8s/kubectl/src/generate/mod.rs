@@ -26,7 +26,7 @@ pub(crate) use run::RUN;
 pub(crate) use valid::env_var_name as env_var_faults;
 
 /// A repeatable flag whose value is not split at commas.
-const LIST: golang::pflag::Kind = golang::pflag::Kind::Array;
+const LIST: cobra::pflag::Kind = cobra::pflag::Kind::Array;
 
 /// The subcommands of `kubectl create`.
 pub(crate) const GENERATORS: &[Generator] = &[

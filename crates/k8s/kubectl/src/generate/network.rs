@@ -2,7 +2,7 @@
 
 use apimachinery::Value;
 use apimachinery::selector::names::subdomain;
-use golang::pflag::{Kind, Spec};
+use cobra::pflag::{Kind, Spec};
 use golang::{number, quote};
 use serde_json::json;
 

@@ -2,7 +2,7 @@
 
 use apimachinery::kinds;
 use apimachinery::{Value, patch, strategic};
-use golang::pflag::{FlagSet, Kind, Spec};
+use cobra::pflag::{FlagSet, Kind, Spec};
 
 pub(super) const OVERRIDES: Spec =
     Spec::new("overrides", Kind::Text, "", "JSON that is merged into the generated object.");

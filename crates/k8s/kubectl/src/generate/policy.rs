@@ -1,7 +1,7 @@
 //! `create namespace`, `create quota`, `create poddisruptionbudget` and `create priorityclass`.
 
 use apimachinery::Value;
-use golang::pflag::{Kind, Spec};
+use cobra::pflag::{Kind, Spec};
 use serde_json::{Map, json};
 
 use super::object::{int_or_string, label_selector, metadata, name, set_unless_empty};

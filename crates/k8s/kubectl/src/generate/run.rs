@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use apimachinery::Value;
-use golang::pflag::{Kind, Spec};
+use cobra::pflag::{Kind, Spec};
 use golang::quote::quote;
 use serde_json::json;
 

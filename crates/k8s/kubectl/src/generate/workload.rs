@@ -1,7 +1,7 @@
 //! `create deployment`, `create job` and `create cronjob`.
 
 use apimachinery::Value;
-use golang::pflag::{Kind, Spec};
+use cobra::pflag::{Kind, Spec};
 use serde_json::json;
 
 use super::object::{metadata, name, set_unless_empty};

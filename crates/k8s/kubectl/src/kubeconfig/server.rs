@@ -2,7 +2,7 @@
 //! `DirectClientConfig`.
 
 use apimachinery::Value;
-use golang::pflag::FlagSet;
+use cobra::pflag::FlagSet;
 use posix::Process;
 
 use super::{Config, Stanza};

@@ -43,9 +43,11 @@ impl Kustomization<'_> {
         for (name, bytes) in self.pairs(wanted)? {
             match String::from_utf8(bytes) {
                 Ok(text) if kind == "ConfigMap" => data.insert(name, text.into()),
-                Ok(text) => data.insert(name, proto::base64::encode_padded(text.as_bytes()).into()),
+                Ok(text) => {
+                    data.insert(name, golang::base64::encode_padded(text.as_bytes()).into())
+                }
                 Err(error) => {
-                    let text = proto::base64::encode_padded(error.as_bytes());
+                    let text = golang::base64::encode_padded(error.as_bytes());
                     let data = if kind == "ConfigMap" { &mut binary } else { &mut data };
                     data.insert(name, text.into())
                 }

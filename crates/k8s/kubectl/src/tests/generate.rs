@@ -1,7 +1,7 @@
 //! Manifests that `create` and `run` print without a server.
 
 use apimachinery::{ResourceExt, Value};
-use golang::pflag::FlagSet;
+use cobra::pflag::FlagSet;
 
 use super::{Files, compare, recordings, words};
 use crate::flags as groups;

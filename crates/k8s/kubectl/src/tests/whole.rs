@@ -1,7 +1,7 @@
 //! Checks that every command and flag of the real kubectl is either implemented or reported as not
 //! in this lab. Run with `--nocapture` for the lists.
 
-use crate::cobra::{Run, find};
+use crate::command_tree::{Run, find};
 use crate::commands;
 use crate::commands::absent::{IDLE, given, is_absent};
 

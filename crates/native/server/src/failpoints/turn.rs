@@ -1,8 +1,8 @@
 //! The failpoints between a member's turn and its effects. The member is pure, so a crash anywhere
 //! in a turn is the same as a crash before the turn's first output is carried out.
 
-use frame::{MessageKind, Role};
 use member::{DiskOp, LOG_STREAM, LogEvent, LogMessage, Output, Trace};
+use primitives::{MessageKind, Role};
 
 use super::{Point, is_enabled};
 
@@ -32,7 +32,7 @@ impl Turns {
                     had_ready |= ops.iter().any(|op| matches!(op, DiskOp::Append { .. }));
                 }
                 Output::Message { call: LOG_STREAM, message } => {
-                    match frame::decode::<LogEvent>(message).map(|event| event.message) {
+                    match primitives::decode::<LogEvent>(message).map(|event| event.message) {
                         Ok(LogMessage::Compacted) => Point::BeforeSetFinishedCompact.pass(),
                         Ok(LogMessage::Defragmented) => Point::DefragBeforeCopy.pass(),
                         _ => {}

@@ -21,8 +21,8 @@ use std::time::Duration;
 
 use actor::MemberNews;
 use bytes::Bytes;
-use frame::MessageKind;
 use member::{Input, MemberInfo, PeerLabel};
+use primitives::MessageKind;
 use proto::Release;
 use tokio::task::AbortHandle;
 

@@ -78,7 +78,7 @@ impl Jwt {
     }
 
     fn sign(&self, claims: &Value) -> Result<String, &'static str> {
-        let encode = |bytes: &[u8]| proto::base64::encode(BASE64_URL, bytes);
+        let encode = |bytes: &[u8]| golang::base64::encode(BASE64_URL, bytes);
         let header = json!({ "alg": self.algorithm, "typ": "JWT" });
         let text = [&header, claims].map(|part| encode(part.to_string().as_bytes())).join(".");
         Ok(format!("{text}.{}", encode(&self.key.sign(text.as_bytes())?)))
@@ -86,7 +86,7 @@ impl Jwt {
 
     /// The claims of a token with a valid signature.
     fn verify(&self, token: &str) -> Option<Value> {
-        let decode = |text: &str| proto::base64::decode(BASE64_URL, text);
+        let decode = |text: &str| golang::base64::decode(BASE64_URL, text);
         let parse = |text: &str| serde_json::from_slice::<Value>(&decode(text)?).ok();
         let (text, signature) = token.rsplit_once('.')?;
         let (header, claims) = text.split_once('.')?;

@@ -3,53 +3,45 @@
 //! Cargo already rejects cycles. These rules keep the groups layered, keep I/O out of the pure
 //! crates, and limit how much a change to `member` rebuilds.
 
+use std::collections::BTreeSet;
+
 use super::Source;
 use crate::workspace::package_name;
 
-/// The dependencies that every crate of a group may have, besides the crates of its own group.
-/// An entry is a whole group (`etcd/`) or a package name.
-const GROUPS: [(&str, &[&str]); 7] = [
-    ("etcd/", &["frame", "golang"]),
-    ("sim/", &["etcd/"]),
-    ("os/", &["etcd/", "actor", "executor", "frame"]),
-    (
-        "k8s/",
-        &[
-            "bolt", "pki", "proto", "actor", "executor", "frame", "certs", "golang", "machine",
-            "posix",
-        ],
-    ),
-    ("course/", &["frame"]),
-    ("page/", &["etcd/", "sim/", "os/", "workspace-hack"]),
-    ("native/", &["etcd/", "sim/", "os/", "k8s/", "course/", "page/"]),
+/// The level of each group. A crate may depend on its own group and on those of lower levels.
+const LEVELS: [(&str, u8); 10] = [
+    ("base/", 0),
+    ("etcd/", 1),
+    ("sim/", 2),
+    ("os/", 3),
+    ("k8s/", 4),
+    ("course/", 4),
+    ("lab/", 5),
+    ("page/", 6),
+    ("web/", 7),
+    ("native/", 7),
 ];
 
-/// The crates that assemble several groups, and their additional dependencies.
-const ASSEMBLERS: [(&str, &[&str]); 4] = [
-    ("host", &["k8s/", "course/", "cluster"]),
-    ("lab", &["drills", "host"]),
-    ("inspect-wasm", &["apimachinery"]),
-    ("ui", &["classroom", "practice"]),
-];
+/// Crates that others must not link, directly or indirectly, although the levels would allow it.
+struct Ban {
+    /// Groups and package names.
+    users: &'static [&'static str],
+    banned: &'static [&'static str],
+    reason: &'static str,
+}
 
-/// The only crates of `os/` and `k8s/` that may depend on `member`, directly or through
-/// [`CONTAIN_MEMBER`]. All others are not rebuilt when the member changes.
-const MAY_USE_MEMBER: [&str; 3] = ["etcdmain", "tools", "host"];
-const CONTAIN_MEMBER: [&str; 6] = ["member", "cluster", "etcdctl", "etcdmain", "tools", "host"];
-
-/// The crates in `ui.wasm`, which must not contain any of the simulation's code.
-const UI: [&str; 11] = [
-    "ui",
-    "classroom",
-    "practice",
-    "draw",
-    "editor",
-    "frame",
-    "inspect-report",
-    "mvcc-report",
-    "session-format",
-    "timeline",
-    "workspace-hack",
+const BANS: [Ban; 2] = [
+    Ban {
+        users: &["k8s/", "course/", "bash", "machine", "systemd"],
+        banned: &["member"],
+        reason: "every change to member would rebuild it",
+    },
+    // Every crate of the simulation links one of these.
+    Ban {
+        users: &["web/"],
+        banned: &["bolt", "executor", "golang", "history", "jq", "judge"],
+        reason: "that would put the simulation's code into ui.wasm",
+    },
 ];
 
 /// Libraries that do I/O or use OS randomness.
@@ -58,20 +50,36 @@ const IMPURE: [&str; 9] =
 
 /// Whether the file belongs to a pure crate: one whose outputs are a function of its inputs.
 pub fn is_pure(path: &str) -> bool {
-    ["etcd/", "sim/", "os/", "k8s/", "course/", "page/draw/", "page/editor/"]
-        .iter()
-        .any(|dir| path.strip_prefix("crates/").is_some_and(|rest| rest.starts_with(dir)))
+    [
+        "base/executor/",
+        "base/golang/",
+        "base/primitives/",
+        "etcd/",
+        "sim/",
+        "os/",
+        "k8s/",
+        "course/",
+        "lab/",
+        "page/draw/",
+        "page/editor/",
+    ]
+    .iter()
+    .any(|dir| path.strip_prefix("crates/").is_some_and(|rest| rest.starts_with(dir)))
 }
 
 /// A manifest and its place in the workspace.
 struct Package<'s> {
     name: &'s str,
-    /// `web` counts as `page/`, and `tests` as `native/`. None outside of any group.
+    /// `tests` counts as `native/`. None outside of any group.
     group: Option<&'static str>,
     source: &'s Source,
 }
 
 impl Package<'_> {
+    fn level(&self) -> Option<u8> {
+        LEVELS.iter().find(|(group, _)| self.group == Some(group)).map(|(_, level)| *level)
+    }
+
     fn is_in(&self, list: &[&str]) -> bool {
         list.contains(&self.name) || self.group.is_some_and(|group| list.contains(&group))
     }
@@ -89,7 +97,7 @@ pub fn findings(sources: &[Source]) -> Vec<String> {
         }
         for (line, dependency, for_tests) in dependencies(&user.source.text) {
             let problem = match packages.iter().find(|package| package.name == dependency) {
-                Some(used) => layering_problem(user, used, for_tests),
+                Some(used) => layering_problem(&packages, user, used, for_tests),
                 None => (is_pure(path) && !for_tests && IMPURE.contains(&&*dependency))
                     .then_some("a pure crate does no I/O and uses no OS randomness"),
             };
@@ -104,35 +112,41 @@ pub fn findings(sources: &[Source]) -> Vec<String> {
 fn package(source: &Source) -> Option<Package<'_>> {
     let dir = source.path.strip_suffix("/Cargo.toml")?;
     let dir = match dir {
-        "web" => "page/",
+        "web" => "web/",
         "tests" => "native/",
         _ => dir.strip_prefix("crates/")?,
     };
-    let group = GROUPS.iter().map(|(group, _)| *group).find(|group| dir.starts_with(group));
+    let group = LEVELS.iter().map(|(group, _)| *group).find(|group| dir.starts_with(group));
     Some(Package { name: package_name(&source.text)?, group, source })
 }
 
 fn layering_problem(
+    packages: &[Package<'_>],
     user: &Package<'_>,
     used: &Package<'_>,
     for_tests: bool,
 ) -> Option<&'static str> {
-    let mut rules = GROUPS.iter().chain(&ASSEMBLERS);
-    let allowed = user.group == used.group
-        || (for_tests && used.name == "test-support")
-        || rules.any(|(users, allowed)| user.is_in(&[users]) && used.is_in(allowed));
-    if !allowed {
-        Some("its group may not depend on that crate (see tidy::layers)")
-    } else if user.is_in(&["os/", "k8s/"])
-        && !user.is_in(&MAY_USE_MEMBER)
-        && used.is_in(&CONTAIN_MEMBER)
-    {
-        Some("every change to member would rebuild it")
-    } else if user.is_in(&UI) && !for_tests && !used.is_in(&UI) {
-        Some("that would put the simulation's code into ui.wasm")
-    } else {
-        None
+    if user.group != used.group && used.level() >= user.level() {
+        return Some("a crate may depend only on its own group and on lower levels");
     }
+    let ban = BANS.iter().find(|ban| !for_tests && user.is_in(ban.users))?;
+    let linked = linked_packages(packages, used.name);
+    ban.banned.iter().any(|name| linked.contains(*name)).then_some(ban.reason)
+}
+
+/// A package and everything that it depends on, except for its tests.
+fn linked_packages(packages: &[Package<'_>], name: &str) -> BTreeSet<String> {
+    let mut linked = BTreeSet::new();
+    let mut pending = vec![name.to_owned()];
+    while let Some(name) = pending.pop() {
+        if let Some(package) = packages.iter().find(|package| package.name == name)
+            && linked.insert(name)
+        {
+            let direct = dependencies(&package.source.text).into_iter();
+            pending.extend(direct.filter_map(|(_, name, for_tests)| (!for_tests).then_some(name)));
+        }
+    }
+    linked
 }
 
 /// Each dependency of a manifest: its line, its name, and whether it is a dev-dependency.
@@ -167,19 +181,19 @@ mod tests {
             let text = format!("[package]\nname = \"{name}\"\n\n{rest}\n");
             Source { path: format!("{dir}/Cargo.toml"), text }
         };
-        let others =
-            ["etcd/member", "etcd/mvcc", "sim/frame", "sim/lab", "k8s/kubectl", "page/draw"];
+        let others = ["etcd/bolt", "etcd/mvcc", "lab/frame", "lab/lab", "k8s/kubectl", "page/draw"];
         for (dir, rest, count) in [
             ("crates/etcd/auth", "[dependencies]\nmvcc.workspace = true", 0),
-            ("crates/etcd/auth", "[dependencies]\nframe.workspace = true", 0),
+            ("crates/etcd/auth", "[dependencies]\nframe.workspace = true", 1),
             ("crates/etcd/auth", "[dev-dependencies]\nlab = { path = \"../lab\" }", 1),
             ("crates/etcd/auth", "[dependencies.lab]\npath = \"../lab\"", 1),
-            ("crates/os/posix", "[dependencies]\nmember.workspace = true", 1),
+            ("crates/os/bash", "[dependencies]\nmember.workspace = true", 1),
             ("crates/os/tools", "[dependencies]\nmember.workspace = true", 0),
             ("crates/os/tools", "[dependencies]\nkubectl.workspace = true", 1),
-            ("crates/os/host", "[dependencies]\nkubectl.workspace = true", 0),
-            ("crates/k8s/kubelet", "[dependencies]\nmvcc.workspace = true", 1),
-            ("web", "[dependencies]\nlab.workspace = true", 1),
+            ("crates/lab/host", "[dependencies]\nkubectl.workspace = true", 0),
+            ("crates/k8s/kubelet", "[dependencies]\ncluster.workspace = true", 1),
+            ("crates/course/judge", "[dependencies]\nkubectl.workspace = true", 1),
+            ("web", "[dependencies]\ncluster.workspace = true", 1),
             ("web", "[dependencies]\ndraw.workspace = true", 0),
             ("crates/etcd/auth", "[dependencies]\ngetrandom = \"0.2\"", 1),
             ("crates/etcd/auth", "[target.'cfg(unix)'.dependencies]\nrand = \"0.8\"", 1),
@@ -187,6 +201,8 @@ mod tests {
             ("crates/stranger", "", 1),
         ] {
             let mut sources = Vec::from(others.map(|dir| manifest(&format!("crates/{dir}"), "")));
+            sources.push(manifest("crates/etcd/member", "[dependencies]\nbolt.workspace = true"));
+            sources.push(manifest("crates/sim/cluster", "[dependencies]\nmember.workspace = true"));
             sources.push(manifest(dir, rest));
             let found = findings(&sources);
             assert_eq!(found.len(), count, "{dir} {rest}: {found:?}");

@@ -37,6 +37,7 @@ const RULES: &[Rule] = &[
         path: "crates/etcd/member/src/state/",
         forbidden: &[
             "crate::CallId",
+            "crate::Effect",
             "crate::Input",
             "crate::Output",
             "crate::chance",

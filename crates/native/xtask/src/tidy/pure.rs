@@ -60,7 +60,7 @@ const FLOATS: &[(&str, &str)] = &[
     ("crates/os/etcdmain/src/config_file.rs", "the same in etcd's configuration file"),
     ("crates/etcd/member/src/services/http/prometheus.rs", "metric values: display only"),
     ("crates/k8s/apiserver/src/metrics.rs", "metric values: display only"),
-    ("crates/os/golang/src/number.rs", "doubles as Go writes them: display only"),
+    ("crates/base/golang/src/number.rs", "doubles as Go writes them: display only"),
     ("crates/k8s/apimachinery/src/yaml/", "JSON's numbers may be doubles, and stay as they are"),
     ("crates/k8s/apimachinery/src/jsonpath/", "the same: filters compare them"),
     ("crates/k8s/kubectl/src/output/template/", "the same in templates"),

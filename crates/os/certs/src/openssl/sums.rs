@@ -1,8 +1,8 @@
 //! `openssl rand`, `dgst` and `base64`.
 
+use golang::base64::{decode_padded, encode_padded};
 use md5::Md5;
 use pki::Digest;
-use proto::base64::{decode_padded, encode_padded};
 use sha1::Sha1;
 use sha2::{Digest as _, Sha224};
 

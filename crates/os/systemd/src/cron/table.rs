@@ -1,6 +1,6 @@
 //! The syntax of `crontab(5)`, as Debian's cron reads it.
 
-use proto::date::civil;
+use golang::date::civil;
 
 const MONTHS: &str = "jan feb mar apr may jun jul aug sep oct nov dec";
 const WEEKDAYS: &str = "sun mon tue wed thu fri sat";

@@ -6,11 +6,11 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use frame::editor::{Launch, Reply, Request, WriteMode};
 use posix::{
     ByteString, DENIED, EXISTS, FsError, IS_DIRECTORY, Kind, NOT_FOUND, Process, ToolResult, WRITE,
     path,
 };
+use session_input::editor::{Launch, Reply, Request, WriteMode};
 
 pub(super) async fn edit(process: Process) -> ToolResult {
     if !process.kernel.is_terminal() {

@@ -1,7 +1,7 @@
 //! `base64`.
 
+use golang::base64::{STANDARD, encode_padded};
 use posix::{Options, Process, ToolResult, flag, value};
-use proto::base64::{STANDARD, encode_padded};
 
 use super::input::Input;
 

@@ -10,7 +10,7 @@ use crate::regex::Regex;
 use crate::screen::{Field, Screen, Style};
 use crate::window::Window;
 use crate::{Effect, Key, Mode, Program, plural};
-use frame::editor::{Launch, Reply, Request, WriteMode};
+use session_input::editor::{Launch, Reply, Request, WriteMode};
 
 mod view;
 

@@ -4,7 +4,7 @@ use super::ex::{Ex, trailing};
 use super::{Outcome, Vim, unsupported};
 use crate::buffer::{file_lines, join_lines};
 use crate::{Effect, plural};
-use frame::editor::{Launch, Reply, Request, WriteMode};
+use session_input::editor::{Launch, Reply, Request, WriteMode};
 
 const NOT_SAVED: &str = "E37: No write since last change (add ! to override)";
 

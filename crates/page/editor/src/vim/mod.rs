@@ -24,7 +24,7 @@ use crate::screen::{Screen, Style};
 use crate::window::Window;
 use crate::{Effect, Key, Mode, Program};
 use command::{Command, Parsed};
-use frame::editor::{Launch, Reply};
+use session_input::editor::{Launch, Reply};
 
 /// The keys that one key press may replay through counts, macros and `:normal`.
 const REPLAYED_KEYS_MAX: usize = 200_000;

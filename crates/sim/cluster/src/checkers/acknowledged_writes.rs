@@ -6,8 +6,8 @@
 
 use std::collections::BTreeMap;
 
-use frame::Role;
 use member::{LogDigest, Trace};
+use primitives::Role;
 
 use super::{Checker, Shadow, Step, What};
 

@@ -1,8 +1,8 @@
 //! Leader Completeness (Raft paper, figure 3): an entry committed in one term is in the log of
 //! every leader of a later term.
 
-use frame::Role;
 use member::{LogDigest, Trace};
+use primitives::Role;
 
 use super::{Checker, Step, What};
 

@@ -10,8 +10,8 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use bytes::Bytes;
-use frame::Role;
 use member::Trace;
+use primitives::Role;
 use prost::Message as _;
 use proto::etcdserverpb::request_op::Request;
 use proto::etcdserverpb::{DeleteRangeRequest, PutRequest, RequestOp, TxnRequest, TxnResponse};

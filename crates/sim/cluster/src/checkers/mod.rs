@@ -25,9 +25,9 @@ mod tests;
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use frame::Loss;
 use member::{LogDigest, Trace};
 use proto::Status;
+use world_view::Loss;
 
 use crate::{HostInput, Micros};
 pub(crate) use backlog::Observation;
@@ -305,7 +305,7 @@ impl Checkers {
                 self.dispatch(member, What::Applied { from, to: *index });
             }
             Trace::Role { role, .. } => {
-                self.tally.elections += u64::from(*role == frame::Role::Leader);
+                self.tally.elections += u64::from(*role == primitives::Role::Leader);
             }
             Trace::State { .. } => self.tally.states_compared += 1,
             Trace::Voted { .. } | Trace::Entries { .. } | Trace::Membership { .. } => {}

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use frame::Role;
 use member::Trace;
+use primitives::Role;
 
 use super::{Checker, Step, What};
 

@@ -1,7 +1,7 @@
 //! Each checker detects an injected violation and reports nothing for a correct run.
 
 use super::*;
-use frame::Role;
+use primitives::Role;
 
 fn entry(term: u64, digest: u64) -> LogDigest {
     LogDigest { term, digest }

@@ -30,7 +30,7 @@ pub(crate) fn is_due(time: Micros, inputs: &[Input]) -> bool {
 
 /// The member's sample as an output.
 pub(crate) fn sample(member: &Member) -> Option<Output> {
-    let message = frame::encode(&member.metrics()?).into();
+    let message = primitives::encode(&member.metrics()?).into();
     Some(Output::Message { call: STREAM, message })
 }
 
@@ -113,7 +113,7 @@ impl Recorder {
 impl World {
     /// Takes a message of [`STREAM`].
     pub(crate) fn receive_sample(&mut self, actor: u16, message: &[u8]) {
-        let Ok(sample) = frame::decode(message) else { return };
+        let Ok(sample) = primitives::decode(message) else { return };
         let slot = &self.members[usize::from(actor)];
         let scrape = Scrape { member_id: slot.id, process: (actor, slot.incarnation), sample };
         self.metrics.receive(&slot.name, scrape);

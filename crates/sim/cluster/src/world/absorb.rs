@@ -1,7 +1,8 @@
 //! Absorbs the results of a window: handles the actors' outputs in (time, actor) order.
 
-use frame::{LogKind, Outcome, StepWhat};
 use member::{Input, Output};
+use session_input::StepWhat;
+use world_view::{LogKind, Outcome};
 
 use super::{HostAnswer, HostTurn, MemberAnswer, Notice, Window, World};
 use crate::checkers::Observation;
@@ -132,7 +133,7 @@ impl World {
         match output {
             Output::Peer { to, bytes, label } => self.peer_message(time, actor, to, bytes, label),
             Output::Message { call: member::LOG_STREAM, message } => {
-                if let Ok(event) = frame::decode(&message) {
+                if let Ok(event) = primitives::decode(&message) {
                     self.notify_news(time, actor, MemberNews::Log(event));
                 }
             }

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use frame::{Action, StepWhat};
 use member::{Input, TICK_US};
+use session_input::{Action, StepWhat};
 
 use super::{Batch, Notice, Turn, Window, World};
 use crate::network::Fate;

@@ -53,7 +53,7 @@ fn basic_user(ctx: &mut ServiceContext<'_>, ask: &Ask<'_>) -> Option<User> {
     let text = header(&ask.request.headers, "Authorization")?;
     let (scheme, encoded) = text.split_once(' ')?;
     let decoded =
-        proto::base64::decode_padded(encoded).filter(|_| scheme.eq_ignore_ascii_case("basic"))?;
+        golang::base64::decode_padded(encoded).filter(|_| scheme.eq_ignore_ascii_case("basic"))?;
     let decoded = String::from_utf8(decoded).ok()?;
     let (name, password) = decoded.split_once(':')?;
     let user = v2_user(ctx, name).ok()?;

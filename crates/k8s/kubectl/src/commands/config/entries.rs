@@ -74,7 +74,7 @@ fn set_file(context: &Context, stanza: &mut Stanza, field: &str) -> Outcome {
     let bytes = context.process.files().read(&path).map_err(|error| {
         format!("could not stat {field} file {name}: stat {name}: {}", go_error(error))
     })?;
-    stanza.set(&data, proto::base64::encode_padded(&bytes));
+    stanza.set(&data, golang::base64::encode_padded(&bytes));
     stanza.set(field, "");
     Ok(())
 }

@@ -6,7 +6,7 @@ mod property;
 mod view;
 
 use super::program;
-use crate::cobra::{Command, Run};
+use crate::command_tree::{Command, Run};
 use crate::context::Context;
 use crate::failure::{Failure, Outcome};
 use crate::flags;

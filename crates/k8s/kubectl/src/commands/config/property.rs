@@ -74,9 +74,9 @@ fn apply(config: &mut Config, property: &str, value: Option<&str>, is_raw: bool)
         (_, None) => Value::Null,
         (Shape::Bool, Some(value)) => golang::number::parse_bool(value)?.into(),
         (Shape::Bytes, Some(value)) if is_raw => {
-            proto::base64::encode_padded(value.as_bytes()).into()
+            golang::base64::encode_padded(value.as_bytes()).into()
         }
-        (Shape::Bytes, Some(value)) if proto::base64::decode_padded(value).is_none() => {
+        (Shape::Bytes, Some(value)) if golang::base64::decode_padded(value).is_none() => {
             return Err("error decoding input value: illegal base64 data at input byte 0".into());
         }
         (Shape::Other, Some(_)) => return Err("can't set a map to a value: map[]".into()),

@@ -78,7 +78,7 @@ fn flatten(context: &Context, config: &mut Config) -> Outcome {
                     context.process.files().read(&full).map_err(|error| {
                         format!("open {full}: {}", crate::files::go_error(error))
                     })?;
-                stanza.set(field.name, proto::base64::encode_padded(&bytes));
+                stanza.set(field.name, golang::base64::encode_padded(&bytes));
                 stanza.set(name, "");
             }
         }

@@ -316,7 +316,7 @@ fn call(name: &str, arguments: Vec<Found>) -> Result<Found, String> {
             (texts.join(" ") + "\n").into()
         }
         "printf" => formatted(&text(), &arguments[1.min(count)..]).into(),
-        "base64decode" => match proto::base64::decode_padded(&text()) {
+        "base64decode" => match golang::base64::decode_padded(&text()) {
             Some(bytes) => String::from_utf8_lossy(&bytes).into_owned().into(),
             None => {
                 let why = "base64 decode failed: illegal base64 data at input byte 0";

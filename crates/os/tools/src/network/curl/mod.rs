@@ -310,7 +310,7 @@ impl Transfer<'_> {
         let method = options.method.clone().unwrap_or_else(|| usual.to_string());
         let mut headers = vec![Header::new("Host", url.authority())];
         if let Some(user) = options.user.as_ref().or(url.user.as_ref()) {
-            let user = proto::base64::encode_padded(user.as_bytes());
+            let user = golang::base64::encode_padded(user.as_bytes());
             headers.push(Header::new("Authorization", format!("Basic {user}")));
         }
         let own =

@@ -126,12 +126,13 @@ impl Scp<'_> {
     async fn ask(&self, host: &str, request: impl FnOnce(String) -> Copy) -> Copied {
         let reply = match Place::find(self.process, host, self.options, 'P') {
             Ok(place) => {
-                ask(self.process, &place, COPY, frame::encode(&request(place.user.clone()))).await
+                ask(self.process, &place, COPY, primitives::encode(&request(place.user.clone())))
+                    .await
             }
             Err(text) => Err(text),
         };
         let copied =
-            reply.and_then(|reply| frame::decode(&reply).map_err(|_| "scp: bad reply".into()));
+            reply.and_then(|reply| primitives::decode(&reply).map_err(|_| "scp: bad reply".into()));
         copied.unwrap_or_else(|text| vec![Err((FATAL, format!("{text}\nscp: Connection closed")))])
     }
 }

@@ -210,7 +210,7 @@ async fn visit(
     stdin: Option<Fd>,
 ) -> Result<Result<i32, String>, Exit> {
     let stream = process.kernel.open(&place.address, LOGIN, Metadata::default());
-    stream.send(frame::encode(login).into());
+    stream.send(primitives::encode(login).into());
     let sending = async {
         if let Some(stdin) = stdin {
             loop {
@@ -240,7 +240,7 @@ async fn visit(
                 }
                 Err(end) => return Ok(Err(place.broken(&end))),
             };
-            match frame::decode(&message) {
+            match primitives::decode(&message) {
                 Ok(Heard::Console(machine, console)) => process.kernel.follow(&machine, console),
                 Ok(Heard::Out(bytes)) => process.out(bytes).await?,
                 Ok(Heard::Err(bytes)) => process.err(bytes).await?,

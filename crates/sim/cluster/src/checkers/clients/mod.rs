@@ -25,10 +25,10 @@ mod wire;
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use frame::Role;
 use history::past::Replay;
 use history::request::Request;
 use member::{AppliedEntry, Trace};
+use primitives::Role;
 use prost::Message;
 use proto::Status;
 use proto::etcdserverpb::InternalRaftRequest;

@@ -1,0 +1,44 @@
+//! Messages between workers and wasm instances travel as postcard, whose format is specified and stable.
+
+use postcard::ser_flavors::Flavor;
+use serde::{Serialize, de::DeserializeOwned};
+
+/// Encodes a message for a transferred buffer.
+pub fn encode<T: Serialize>(message: &T) -> Vec<u8> {
+    postcard::to_allocvec(message).expect("plain data always encodes")
+}
+
+/// Maximum capacity in bytes that a buffer keeps between messages.
+const KEPT_BYTES_MAX: usize = 1024 * 1024;
+
+/// Encodes a message into `buffer`, replacing its contents and reusing its allocation.
+pub fn encode_into<T: Serialize>(message: &T, buffer: &mut Vec<u8>) {
+    buffer.clear();
+    buffer.shrink_to(KEPT_BYTES_MAX);
+    postcard::serialize_with_flavor(message, Append(buffer)).expect("plain data always encodes");
+}
+
+struct Append<'a>(&'a mut Vec<u8>);
+
+impl Flavor for Append<'_> {
+    type Output = ();
+
+    fn try_push(&mut self, data: u8) -> postcard::Result<()> {
+        self.0.push(data);
+        Ok(())
+    }
+
+    fn try_extend(&mut self, data: &[u8]) -> postcard::Result<()> {
+        self.0.extend_from_slice(data);
+        Ok(())
+    }
+
+    fn finalize(self) -> postcard::Result<()> {
+        Ok(())
+    }
+}
+
+/// Decodes a message. The error describes why the bytes are malformed.
+pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, String> {
+    postcard::from_bytes(bytes).map_err(|e| format!("malformed message: {e}"))
+}

@@ -1,0 +1,92 @@
+//! The page's queries to machines with Kubernetes, and their replies. The conductor passes both on
+//! as opaque bytes, so sessions without Kubernetes do not load this code.
+//!
+//! A query is never an input: it has no effect that an actor can observe.
+
+pub mod control_plane;
+
+pub use key_query::{DecodedValue, Piece};
+use primitives::Micros;
+use serde::{Deserialize, Serialize};
+
+/// Maximum writes in one reply.
+pub const WRITES_MAX: usize = 400;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum KubeAsk {
+    /// Asks for the API server's activity. Answered with [`KubeTold::Server`].
+    Server,
+    /// Decodes a value stored in etcd. Answered with [`KubeTold::Letter`].
+    Open { value: Vec<u8> },
+    /// Asks for the state of the components. Answered with [`KubeTold::ControlPlane`].
+    ControlPlane,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum KubeTold {
+    /// No API server has ever run there.
+    Nothing,
+    Server(ServerView),
+    Letter(DecodedValue),
+    ControlPlane(crate::control_plane::MachineReport),
+}
+
+/// An API server, as its requests show it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ServerView {
+    /// The newest writes, oldest first: at most [`WRITES_MAX`] of leases, and as many others.
+    pub writes: Vec<WriteView>,
+    /// Its clients.
+    pub callers: Vec<CallerView>,
+}
+
+/// How a key was written.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum WriteKind {
+    #[default]
+    Create,
+    Update,
+    Delete,
+}
+
+/// A write of a key.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WriteView {
+    pub revision: i64,
+    pub key: String,
+    pub deed: WriteKind,
+    /// The program that requested it. Empty for a write that bypassed the API server.
+    pub program: String,
+    /// The part of that program, such as `replicaset-controller`; may be empty.
+    pub part: String,
+    /// The authenticated user.
+    pub user: String,
+    /// The machine that it ran on.
+    pub machine: String,
+    /// Such as `POST /api/v1/namespaces/default/pods`. Empty for the server's own writes.
+    pub request: String,
+    /// Size of the value.
+    pub bytes: u64,
+    /// When the request came, when etcd was asked, and when it had answered.
+    pub asked_us: Micros,
+    pub sent_us: Micros,
+    pub written_us: Micros,
+}
+
+/// Whether a key, relative to the API server's prefix, is a lease that only signals liveness.
+pub fn is_lease(key: &str) -> bool {
+    let directory = key.split('/').next().unwrap_or_default();
+    ["leases", "masterleases", "peerserverleases"].contains(&directory)
+}
+
+/// A client of the API server.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CallerView {
+    pub program: String,
+    pub machine: String,
+    pub user: String,
+    pub requests: u64,
+    pub last_us: Micros,
+    /// The key prefixes that it currently watches.
+    pub watches: Vec<String>,
+}

@@ -1,0 +1,305 @@
+//! Turns a branch into a script for `etcd-lab sh`.
+//!
+//! A script has one shell and no keyboard, so it only approximates the session. Commands of other
+//! machines go through `ssh`, typed input and editor saves become here-documents, a command that
+//! was interrupted runs under `timeout`, and one that overlapped another runs in the background.
+
+use std::collections::BTreeMap;
+
+use lesson_data::Scene;
+use primitives::Micros;
+use session_input::editor::Request;
+use session_input::{Log, Recorded, What};
+
+use crate::shell::{comment, here_document, is_comment, is_incomplete, is_simple, quoted};
+use crate::write::FIRST_TERMINAL;
+
+/// The name that the script's first comment assumes.
+pub const FILE_NAME: &str = "etcd-lab-session.sh";
+
+/// Shorter gaps between commands are dropped.
+const SLEEP_MIN_US: Micros = 100_000;
+const EDITORS: [&str; 5] = ["vi", "vim", "view", "nano", "editor"];
+const EDITED_FILE: &str = "/tmp/etcd-lab-edited";
+
+/// A command with everything that was typed into it.
+#[derive(Default)]
+struct Command {
+    /// Empty for an action or a comment.
+    terminal: String,
+    text: String,
+    start_us: Micros,
+    /// `None` if it is still running, or waits for a continuation line.
+    end_us: Option<Micros>,
+    status: i32,
+    is_interrupted: bool,
+    stdin: String,
+    /// The last text that its editor saved under each name. An empty name is the file that it opened.
+    saves: Vec<(String, String)>,
+}
+
+/// A shell in a terminal: the first one, or a login on top of it.
+#[derive(Default)]
+struct Shell {
+    /// `None` on the first machine.
+    machine: Option<String>,
+    /// Earlier lines that changed its directory or variables, which each `ssh` must repeat.
+    prelude: String,
+    /// It is the script's own shell.
+    is_main: bool,
+}
+
+/// `log` needs the end times of a session that has run. `scenes` are the built-in ones.
+pub fn export(log: &Log, scenes: &[Scene]) -> String {
+    let mut commands = commands(log);
+    let scene = take_scene(log, scenes, &mut commands);
+    let mut script = header(log, scene);
+    let first_machine = log.options.machines.first().map_or(FIRST_TERMINAL, |it| &it.name);
+    let mut terminals: BTreeMap<&str, Vec<Shell>> = BTreeMap::new();
+    let mut now_us = commands.first().map_or(log.end_us, |first| first.start_us);
+    for (index, command) in commands.iter().enumerate() {
+        script += &sleep(now_us, command.start_us);
+        now_us = now_us.max(command.start_us);
+        let end_us = command.end_us.unwrap_or(log.end_us);
+        let mut text = command.standalone(end_us);
+        let mut is_main = true;
+        if !command.terminal.is_empty() {
+            let shells = terminals.entry(&command.terminal).or_insert_with(|| {
+                let name = command.terminal.split(':').next().unwrap_or_default();
+                let machine =
+                    (name != FIRST_TERMINAL && name != first_machine).then(|| name.into());
+                let is_main = command.terminal == FIRST_TERMINAL;
+                vec![Shell { machine, is_main, ..Shell::default() }]
+            });
+            match in_shell(shells, command, &text) {
+                Some(wrapped) => (is_main, text) = (wrapped == text, wrapped),
+                None => text = comment(&command.text),
+            }
+        }
+        // Lines that were typed ahead in the same terminal waited for this command.
+        let mut meanwhile = commands[index + 1..].iter().take_while(|it| it.start_us < end_us);
+        let is_long = end_us.saturating_sub(command.start_us) >= SLEEP_MIN_US;
+        if is_long && !is_comment(&text) && meanwhile.any(|it| it.terminal != command.terminal) {
+            let is_one_line = is_main && is_simple(&text);
+            script +=
+                &if is_one_line { format!("{text} &\n") } else { format!("{{ {text}\n}} &\n") };
+        } else {
+            script += &format!("{text}\n");
+            now_us = now_us.max(end_us);
+        }
+    }
+    let last_end_us = commands.iter().map(|it| it.end_us.unwrap_or(log.end_us)).max();
+    script + &sleep(now_us, last_end_us.unwrap_or(0))
+}
+
+/// Groups the inputs into commands.
+fn commands(log: &Log) -> Vec<Command> {
+    let first_machine = log.options.machines.first().map(|it| it.name.as_str());
+    let mut commands: Vec<Command> = Vec::new();
+    for (index, Recorded { time_us, what }) in (0..).zip(&log.inputs) {
+        let terminal = match what.host() {
+            Some(name) if Some(name) == first_machine => FIRST_TERMINAL,
+            name => name.unwrap_or_default(),
+        };
+        let result = log.results.get(&index);
+        let new = |terminal: &str, text: String| Command {
+            terminal: terminal.into(),
+            text,
+            start_us: *time_us,
+            end_us: Some(*time_us),
+            ..Command::default()
+        };
+        // The terminal's oldest command that has not ended receives its keys.
+        let own = commands.iter_mut().rev().filter(|it| it.terminal == terminal);
+        let open = own.take_while(|it| it.end_us.is_none_or(|end_us| end_us > *time_us)).last();
+        match (what, open) {
+            (What::Act(action), _) => commands.push(new("", action.as_command())),
+            (What::Upload { name, .. }, _) => {
+                commands.push(new("", comment(&format!("Uploaded here: {name}"))));
+            }
+            (What::Interrupt { .. }, Some(open)) => open.is_interrupted = true,
+            (What::EndOfInput { .. }, None) => commands.push(new(terminal, "logout".into())),
+            (What::Edited { text: Some(text), .. }, Some(open)) => open.save("", text),
+            (What::Editor { request: Request::Write { name, text, .. }, .. }, Some(open)) => {
+                open.save(name, text);
+            }
+            (_, open) => {
+                let Some(line) = what.command() else { continue };
+                let (end_us, status) =
+                    (result.map(|it| it.ended_us), result.map_or(0, |it| it.code));
+                match open {
+                    // Only the first line of a command has a result, whatever the others are for.
+                    Some(open) if result.is_none() && is_incomplete(&open.text) => {
+                        (open.text, open.start_us) = (format!("{}\n{line}", open.text), *time_us);
+                    }
+                    Some(open) if result.is_none() => open.stdin += &format!("{line}\n"),
+                    _ => commands.push(Command { end_us, status, ..new(terminal, line) }),
+                }
+            }
+        }
+    }
+    commands
+}
+
+impl Command {
+    fn save(&mut self, name: &str, text: &str) {
+        self.saves.retain(|(saved, _)| saved != name);
+        self.saves.push((name.into(), text.into()));
+    }
+
+    /// The command in a form that needs no keyboard.
+    fn standalone(&self, end_us: Micros) -> String {
+        let text = self.text.trim_end();
+        let words: Vec<&str> = text.split_whitespace().collect();
+        let program = words.strip_prefix(&["sudo"]).unwrap_or(&words);
+        if is_comment(text) {
+            return text.into();
+        }
+        if is_incomplete(&self.text) {
+            return comment(text);
+        }
+        if is_simple(text) && program.first().is_some_and(|word| EDITORS.contains(word)) {
+            let write = if program.len() < words.len() { "sudo tee > /dev/null" } else { "cat >" };
+            let save = |(name, content): &(String, String)| {
+                let opened = program.last().copied().unwrap_or_default();
+                let path = if name.is_empty() { opened.into() } else { quoted(name) };
+                format!("\n{write} {path} {}", here_document(content))
+            };
+            return comment(text) + &self.saves.iter().map(save).collect::<String>();
+        }
+        if let (["systemctl", "edit", options @ ..], Some((_, content))) =
+            (program, self.saves.last())
+        {
+            // `systemctl edit` refuses to run without a terminal.
+            let unit = options.iter().find(|word| !word.starts_with('-')).unwrap_or(&"");
+            let suffix = if unit.contains('.') { "" } else { ".service" };
+            let mut path = format!("/etc/systemd/system/{unit}{suffix}");
+            let mut lines = comment(text);
+            if !options.contains(&"--full") {
+                lines += &format!("\nsudo mkdir -p {path}.d");
+                path += ".d/override.conf";
+            }
+            let write = format!("sudo tee > /dev/null {path} {}", here_document(content));
+            return format!("{lines}\n{write}\nsudo systemctl daemon-reload");
+        }
+        if let Some((_, content)) = self.saves.last() {
+            // A program such as `kubectl edit` chooses the file itself.
+            let write = format!("cat > {EDITED_FILE} {}", here_document(content));
+            return format!("{write}\n(export EDITOR='cp {EDITED_FILE}'; {text}\n)");
+        }
+        let mut text = text.to_string();
+        if self.is_interrupted || self.end_us.is_none() {
+            let limit = seconds(end_us.saturating_sub(self.start_us).max(SLEEP_MIN_US));
+            let has_assignment = words.first().is_some_and(|word| word.contains('='));
+            text = match is_simple(&text) && !has_assignment {
+                true => format!("timeout {limit} {text}"),
+                false => format!("timeout {limit} bash -c {}", quoted(&text)),
+            };
+        }
+        match (self.stdin.is_empty(), is_simple(&text)) {
+            (true, _) => text,
+            (false, true) => format!("{text} {}", here_document(&self.stdin)),
+            (false, false) => format!("{{ {text}\n}} {}", here_document(&self.stdin)),
+        }
+    }
+}
+
+/// Wraps a command for the terminal's innermost shell. Returns `None` for a login or a logout.
+fn in_shell(shells: &mut Vec<Shell>, command: &Command, text: &str) -> Option<String> {
+    let words: Vec<&str> = command.text.split_whitespace().collect();
+    let shell = shells.last_mut()?;
+    let login = match words[..] {
+        ["exit" | "logout"] | ["exit", _] => {
+            shells.truncate((shells.len() - 1).max(1));
+            return None;
+        }
+        ["ssh", machine] if command.status == 0 => Some(Some(machine.to_string())),
+        ["sudo", "-i" | "-s"] | ["sudo", "su"] | ["sudo", "su", "-"] => Some(shell.machine.clone()),
+        _ => None,
+    };
+    if let Some(machine) = login {
+        let is_main = shell.is_main && machine.is_none();
+        shells.push(Shell { machine, is_main, prelude: String::new() });
+        return None;
+    }
+    if shell.is_main || words.is_empty() || is_comment(text) {
+        return Some(text.into());
+    }
+    let whole = format!("{}{text}", shell.prelude);
+    let is_assignment = |word: &&str| word.contains('=');
+    let changes_shell = match words[..] {
+        ["cd" | "export" | "unset" | "alias" | "source" | ".", ..] => true,
+        [first, ..] => words.iter().all(is_assignment) || first.contains("=$("),
+        [] => false,
+    };
+    if changes_shell && command.status == 0 {
+        shell.prelude += &format!("{text}\n");
+    }
+    Some(match &shell.machine {
+        Some(machine) => format!("ssh {} {}", quoted(machine), quoted(&whole)),
+        None => format!("(cd; {whole}\n)"),
+    })
+}
+
+/// Finds the scene that gives `etcd-lab sh` the same cluster, and removes its script from the commands.
+fn take_scene<'s>(
+    log: &Log,
+    scenes: &'s [Scene],
+    commands: &mut Vec<Command>,
+) -> Option<&'s Scene> {
+    let first = commands.first().map_or("", |it| it.text.as_str());
+    let first = first.strip_prefix(Scene::PREAMBLE).unwrap_or(first);
+    let has_machines = !log.options.machines.is_empty();
+    let fits = |scene: &&Scene| {
+        let options =
+            session_input::SessionOptions { seed: log.options.seed, ..scene.options.clone() };
+        let is_needed = has_machines || !scene.script.is_empty();
+        is_needed && options == log.options && first.starts_with(scene.script.trim_end())
+    };
+    let scene = scenes.iter().filter(fits).max_by_key(|scene| scene.script.len())?;
+    let rest = first[scene.script.trim_end().len()..].trim().to_string();
+    match commands.first_mut() {
+        Some(first) if !rest.is_empty() => first.text = rest,
+        Some(_) if !scene.script.is_empty() => drop(commands.remove(0)),
+        _ => {}
+    }
+    Some(scene)
+}
+
+fn header(log: &Log, scene: Option<&Scene>) -> String {
+    let it = &log.options;
+    let mut flags = match scene {
+        Some(scene) => format!("--scene {}", scene.name),
+        None if !it.machines.is_empty() => "--scene YOUR-SCENE.toml".into(),
+        None => format!("--seed {} --members {} --profile {}", it.seed, it.members, it.profile),
+    };
+    if scene.is_none() && it.v2 {
+        flags += " --v2";
+    }
+    if scene.is_none() && it.quota_backend_bytes != 0 {
+        flags += &format!(" --quota {}", it.quota_backend_bytes);
+    }
+    for input in &log.inputs {
+        if let What::Upload { name, .. } = &input.what {
+            flags += &format!(" --copy-in {}", quoted(name));
+        }
+    }
+    let mut text =
+        format!("A session of etcd-lab. Run it with:\n  etcd-lab sh {flags} {FILE_NAME}");
+    for machine in it.machines.iter().filter(|_| scene.is_none()) {
+        text += &format!("\nThe scene needs the machine {} ({}).", machine.name, machine.address);
+    }
+    comment(&text) + "\n\n"
+}
+
+fn sleep(from_us: Micros, to_us: Micros) -> String {
+    match to_us.saturating_sub(from_us) {
+        0..SLEEP_MIN_US => String::new(),
+        gap_us => format!("sleep {}\n", seconds(gap_us)),
+    }
+}
+
+fn seconds(time_us: Micros) -> String {
+    let tenths = (time_us + 50_000) / 100_000;
+    format!("{}.{}", tenths / 10, tenths % 10)
+}

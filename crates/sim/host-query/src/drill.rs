@@ -1,0 +1,99 @@
+//! Requests for drills, and the drills that a host returns.
+
+use serde::{Deserialize, Serialize};
+use session_input::{MachineOptions, SessionOptions};
+
+use crate::Step;
+
+/// A request about drills.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum DrillAsk {
+    /// That drill with the values of that seed.
+    Named { id: String, seed: u64, profile: String },
+    /// The one to do next.
+    Next { wish: DrillWish, seed: u64 },
+    /// Only the list of drills to repeat.
+    Repeat { wish: DrillWish },
+    /// The one to do next among the drills of a topic.
+    NextOfTopic { wish: DrillWish, seed: u64, topic: String },
+}
+
+/// The learner's preferences and past results.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DrillWish {
+    /// 2 or 3; 0 for both.
+    pub api: u8,
+    /// The session's profile.
+    pub profile: String,
+    /// Oldest first.
+    pub results: Vec<DrillResult>,
+}
+
+/// How one drill ended.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DrillResult {
+    pub drill: String,
+    pub outcome: DrillOutcome,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum DrillOutcome {
+    /// Passed without help.
+    Clean,
+    /// Passed with the hint.
+    Hinted,
+    /// Skipped, or the solution was shown.
+    Failed,
+}
+
+/// The reply to a [`DrillAsk`].
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DrillReply {
+    /// None where none was asked for.
+    pub drill: Option<Drill>,
+    /// Id and title of those to repeat, the most urgent first.
+    pub repeat: Vec<(String, String)>,
+    /// How many drills match the preferences.
+    pub total: u32,
+}
+
+/// One drill with its values.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Drill {
+    pub id: String,
+    pub seed: u64,
+    pub title: String,
+    pub topic: String,
+    /// 2 or 3; 0 where either serves.
+    pub api: u8,
+    pub minutes: u8,
+    pub task: String,
+    pub hint: String,
+    /// Run before it begins, one entry.
+    pub setup: String,
+    /// One way to do it, as typed.
+    pub solution: String,
+    pub step: Step,
+    /// The session options that it needs: API version 2 and the backend quota.
+    pub v2: bool,
+    pub quota_backend_bytes: i64,
+    /// It runs on a machine with Kubernetes, on which its set-up starts a control plane.
+    pub kubernetes: bool,
+}
+
+impl Drill {
+    /// The options of its session with an etcd release.
+    pub fn session_options(&self, profile: &str) -> SessionOptions {
+        let (name, address) = ("controlplane".into(), "172.30.1.2".into());
+        let machine = self.kubernetes.then_some(MachineOptions { name, address, has_etcd: true });
+        SessionOptions {
+            seed: self.seed,
+            profile: profile.into(),
+            v2: self.v2,
+            quota_backend_bytes: self.quota_backend_bytes,
+            machines: machine.into_iter().collect(),
+            kubernetes: self.kubernetes,
+            ..SessionOptions::default()
+        }
+    }
+}

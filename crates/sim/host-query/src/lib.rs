@@ -1,0 +1,12 @@
+//! The queries that a host answers between its turns, as plain data. A query is never an input.
+//!
+//! Goals and drills are here, and not in `course/`, because `cluster::Console` names them and the
+//! stable API names that trait.
+
+mod completion;
+mod drill;
+mod step;
+
+pub use completion::*;
+pub use drill::*;
+pub use step::*;

@@ -1,0 +1,125 @@
+//! Steps of drills and lessons: their goals, the state that they are checked against, and the
+//! result.
+//!
+//! Checks are expressions in the language of crate `judge`. This module only carries them as text.
+
+use key_query::Looked;
+use primitives::{Micros, Role, Status};
+use serde::{Deserialize, Serialize};
+
+/// One step: the values to save at its start, and the goals to meet.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Step {
+    /// Name and expression. `saved(NAME)` returns the value later.
+    pub saves: Vec<(String, String)>,
+    pub goals: Vec<Goal>,
+}
+
+/// One thing that must hold.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Goal {
+    /// The text shown to the learner.
+    pub text: String,
+    /// The predicate.
+    pub check: String,
+    /// A custom message for when it is not met. If empty, the judge's message is used.
+    pub because: String,
+}
+
+/// A value of the language of checks.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Value {
+    /// No value.
+    #[default]
+    None,
+    Flag(bool),
+    Number(i64),
+    Text(String),
+    List(Vec<String>),
+}
+
+/// The state that checks can use, apart from the host's files.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Situation {
+    /// The cluster data that the step's goals need. `None` while no member runs.
+    pub looked: Option<Looked>,
+    pub time_us: Micros,
+    /// Wall clock at virtual time zero, microseconds since 1970.
+    pub epoch_us: u64,
+    /// When the step began.
+    pub began_us: Micros,
+    /// Name of the member that leads, empty without one.
+    pub leader: String,
+    pub members: Vec<MemberFacts>,
+    /// Blocked links as (from, to) names.
+    pub cuts: Vec<(String, String)>,
+    /// The commands that ended since the step began, oldest first, at most [`RESULTS_MAX`].
+    pub results: Vec<CommandResult>,
+    pub saved: Vec<(String, Value)>,
+    /// Terms evaluated on other machines.
+    pub elsewhere: Vec<Elsewhere>,
+}
+
+/// A term about another machine than the console's, and its value there.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Elsewhere {
+    pub machine: String,
+    /// As the judge of that machine reads it.
+    pub term: String,
+    pub value: Value,
+}
+
+/// Limits on the number of results kept and on one command's output. Once all outputs together
+/// exceed `RESULTS_BYTES_MAX`, the oldest are truncated to `RESULT_BEGINNING_BYTES`.
+pub const RESULTS_MAX: usize = 64;
+pub const RESULT_BYTES_MAX: usize = 256 << 10;
+pub const RESULT_BEGINNING_BYTES: usize = 4 << 10;
+pub const RESULTS_BYTES_MAX: usize = 512 << 10;
+
+/// The state of one member, running or not.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MemberFacts {
+    pub id: u64,
+    pub name: String,
+    pub status: Status,
+    pub role: Role,
+    pub term: u64,
+    /// It follows, or is, the leader of the lab's cluster.
+    pub has_leader: bool,
+    /// Last index of its log.
+    pub last_index: u64,
+    pub commit: u64,
+    pub applied: u64,
+}
+
+/// How a command ended.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CommandResult {
+    pub line: String,
+    pub code: i32,
+    pub output: String,
+}
+
+/// The result of evaluating a step.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Judged {
+    /// In the order of the step's goals.
+    pub goals: Vec<GoalView>,
+    /// The saved expressions' current values. Only the values from the step's start are used.
+    pub saves: Vec<(String, Value)>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct GoalView {
+    pub text: String,
+    pub met: bool,
+    /// Why the goal is not met. Empty when it is.
+    pub reason: String,
+}
+
+impl Judged {
+    /// Whether there is at least one goal and all are met.
+    pub fn passes(&self) -> bool {
+        !self.goals.is_empty() && self.goals.iter().all(|goal| goal.met)
+    }
+}

@@ -1,4 +1,5 @@
 # args: --profile 3.7 --members 1
+# source: own output
 cert() { openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout $1.key -out $1.crt -subj /CN=$2 -addext subjectAltName=IP:127.0.0.1 2> /dev/null; }
 cert server old; cert peer peer; cert other other; cat peer.crt other.crt > peers.crt
 etcd --listen-client-urls https://127.0.0.1:4179,http://127.0.0.1:4178 --advertise-client-urls https://127.0.0.1:4179 \

@@ -1,4 +1,5 @@
 # args: --scene three-machines
+# source: own output
 for n in 0 1 2; do ssh controller-$n systemctl start etcd --no-block < /dev/null; done; sleep 5
 found() { for n in 0 1 2; do ssh controller-$n journalctl -u etcd --no-pager < /dev/null; done | grep -oE "$1" | sort -u; }
 lab clock controller-2 +5s; sleep 6; found '"clock-drift":"[^"]*"'

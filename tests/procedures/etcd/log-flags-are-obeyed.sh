@@ -1,4 +1,5 @@
 # args: --profile 3.7 --members 1
+# source: own output
 U="--listen-client-urls http://127.0.0.1:4179 --advertise-client-urls http://127.0.0.1:4179 --listen-peer-urls http://127.0.0.1:4180"
 timeout 2 etcd $U --log-outputs stdout,etcd.log --enable-pprof > out 2> err; cat err; cmp out etcd.log && tail -n 4 out | jq -r .msg
 timeout 2 etcd $U --log-level error --unsafe-no-fsync

@@ -1,4 +1,5 @@
 # args: --scene three-machines
+# source: own output
 # A connection in one direction is enough for two members, so each case changes all three.
 key() { openssl ecparam -name prime256v1 -genkey -out $1.key; }
 key ca; openssl req -x509 -new -key ca.key -days 9 -out ca.crt -subj /CN=ca

@@ -1,4 +1,5 @@
 # args: --profile 3.7 --members 3
+# source: own output
 for i in $(seq 35); do etcdctl put k$i $i > /dev/null; done
 for options in '' '--limit 12' '--limit 10' '--rev 20' '--count-only' '--consistency s --keys-only'; do
   cmp <(etcdctl get k --prefix $options -w fields) <(etcdctl get k --prefix --stream $options -w fields) && echo same

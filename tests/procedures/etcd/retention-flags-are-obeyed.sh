@@ -1,4 +1,5 @@
 # args: --profile 3.6 --members 1
+# source: own output
 U="--listen-client-urls http://127.0.0.1:4179 --advertise-client-urls http://127.0.0.1:4179 --listen-peer-urls http://127.0.0.1:4180"
 export ETCDCTL_ENDPOINTS=127.0.0.1:4179
 etcd $U --snapshot-count 2 --max-snapshots 2 > log 2>&1 &

@@ -1,4 +1,5 @@
 # args: --profile 3.7 --members 1
+# source: own output
 cat > etcd.yml <<'END'
 name: 'default'
 data-dir:

@@ -1,4 +1,5 @@
 # args: --scene three-machines
+# source: own output
 unset ETCDCTL_ENDPOINTS
 restart() { pkill -9 etcd; sleep 0.1; rm -rf default.etcd; etcd "$@" > log 2>&1 & sleep 3; }
 post() { curl -s -o /dev/null -w '%{http_code}\n' localhost:2379/v3/kv/range -d '{"key":"aw=="}'; }

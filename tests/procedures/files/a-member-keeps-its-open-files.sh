@@ -1,4 +1,5 @@
 # args: --profile 3.4 --members 1
+# source: recorded etcd 3.4.23
 mkdir -p /srv/t; cd /srv/t; export ETCDCTL_ENDPOINTS=127.0.0.1:4179
 start() { etcd --data-dir $1 --listen-client-urls http://127.0.0.1:4179 --advertise-client-urls http://127.0.0.1:4179 --listen-peer-urls http://127.0.0.1:4180 > log 2>&1 & sleep 3; }
 stop() { kill $!; wait $! 2> /dev/null; }

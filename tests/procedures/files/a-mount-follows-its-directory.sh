@@ -1,4 +1,5 @@
 # args: --scene kubeadm
+# source: own output
 before=$(pidof etcd)
 mv /var/lib/etcd /var/lib/etcd.old; sleep 40
 kubectl create configmap later; test "$(pidof etcd)" = "$before" && echo "etcd keeps running"

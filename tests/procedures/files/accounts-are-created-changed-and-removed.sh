@@ -1,4 +1,5 @@
 # args: --scene one-machine
+# source: recorded shadow 4.13, coreutils 9.1
 groupadd -g 2379 store; groupadd store; echo "again $?"; groupadd -f store; echo "forced $?"
 useradd store; echo "name of a group $?"
 useradd -g nosuch keeper; echo "unknown group $?"

@@ -1,4 +1,5 @@
 # args: --scene one-machine
+# source: recorded coreutils 9.1
 mkdir -p /srv/t; cd /srv/t; mkdir -p a/sub b; echo x > a/sub/f; ln -s sub/f a/link; ln -s a dir; chmod 666 a/sub/f; chown -R nobody:nogroup a
 cp -a a archive; cp -r a plain; cp -rL a followed; cp -a a/. b/
 stat -c '%n: %F %a %U:%G' {archive,plain,followed,b}/{link,sub/f}

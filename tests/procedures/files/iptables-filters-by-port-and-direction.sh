@@ -1,4 +1,5 @@
 # args: --scene three-machines
+# source: own output
 for n in 0 1 2; do ssh controller-$n systemctl start etcd --no-block < /dev/null; done; sleep 5
 on() { ssh controller-2 "$@" < /dev/null; }
 put() { ETCDCTL_ENDPOINTS=10.240.0.12:2379 etcdctl --command-timeout 2s put a b 2>&1 | grep -oE '^OK|connection refused|deadline exceeded' | head -n 1; }

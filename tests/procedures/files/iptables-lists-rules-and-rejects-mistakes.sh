@@ -1,4 +1,5 @@
 # args: --scene one-machine
+# source: recorded iptables 1.8.9
 iptables -A INPUT -s 10.0.0.1,10.0.0.2 -j DROP
 iptables -w -A INPUT -p tcp --dport 2380 -s 10.0.0.9/24 -j REJECT
 iptables -I INPUT -i lo -j ACCEPT

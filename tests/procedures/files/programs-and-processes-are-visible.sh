@@ -1,4 +1,5 @@
 # args: --scene three-machines
+# source: own output
 test -x "$(command -v jq)" && /usr/bin/id -un
 mv /usr/bin/etcdctl /root/client; etcdctl version; ./client version | head -n 1 | cut -d. -f1
 ln -s /root/client /usr/local/bin/etcdctl; which etcdctl; chmod -x client; ./client; echo $?

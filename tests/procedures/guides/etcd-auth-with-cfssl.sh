@@ -1,4 +1,5 @@
 # args: --profile 3.7 --members 1
+# source: own output
 # CoreOS's short recipe for certificates, then users as on etcd.io, identified by common name.
 echo '{"CN": "CA"}' | cfssl gencert -initca - 2> /dev/null | cfssljson -bare ca -
 echo '{"signing": {"default": {"expiry": "43800h", "usages": ["signing", "server auth", "client auth"]}}}' > config.json

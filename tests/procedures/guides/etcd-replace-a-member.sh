@@ -1,4 +1,5 @@
 # args: --scene three-machines
+# source: own output
 # A member loses its disk and is replaced, as in etcd.io's page on membership.
 for n in 0 1 2; do ssh -n controller-$n systemctl start etcd --no-block; done; sleep 7
 etcdctl put kept yes

@@ -1,4 +1,5 @@
 # args: --scene three-machines
+# source: own output
 # Disaster recovery as on etcd.io: one snapshot, restored on every member under a new token.
 for n in 0 1 2; do ssh -n controller-$n systemctl start etcd --no-block; done; sleep 3
 etcdctl put saved yes

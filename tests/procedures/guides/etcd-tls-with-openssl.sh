@@ -1,4 +1,5 @@
 # args: --scene three-machines
+# source: own output
 # Certificates in the manner of Kubespray's etcd role, then a rolling change from http to https.
 cat > openssl.conf <<'END'
 [req]

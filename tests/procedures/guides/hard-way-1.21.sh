@@ -1,4 +1,5 @@
 # args: --scene scratch
+# source: own output
 # Kubernetes the Hard Way, 1.21 edition: certificates from cfssl, and three members with TLS.
 # ssh and scp replace gcloud, and `ip` replaces the cloud's lookup of the address.
 set -e

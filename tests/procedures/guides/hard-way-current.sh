@@ -1,4 +1,5 @@
 # args: --scene hard-way
+# source: own output
 # Kubernetes the Hard Way, 2025 edition: the download, host names, certificates and etcd.
 set -e
 wget -q --https-only --timestamping -P downloads -i downloads-amd64.txt

@@ -1,4 +1,5 @@
 # args: --scene kubernetes-external-etcd
+# source: own output
 # The steps for the external etcd in KodeKloud's second backup and restore lab.
 kubectl create namespace critical
 kubectl -n critical create deployment shop --image=nginx

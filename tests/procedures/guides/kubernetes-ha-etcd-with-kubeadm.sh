@@ -1,4 +1,5 @@
 # args: --scene kubeadm
+# source: own output
 # The steps of "Set up a High Availability etcd Cluster with kubeadm" on kubernetes.io.
 NAMES=(controlplane node01 node02)
 HOSTS=(172.30.1.2 172.30.2.2 172.30.3.2)

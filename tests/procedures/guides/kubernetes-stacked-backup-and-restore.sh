@@ -1,4 +1,5 @@
 # args: --scene kubernetes-2022
+# source: own output
 # The steps of KodeKloud's first backup and restore lab.
 for name in red blue; do kubectl create deployment $name --image=nginx --replicas=2; done
 kubectl expose deployment red --port=80

@@ -1,4 +1,5 @@
 # args: --scene api-server
+# source: own output
 P=/api/v1/namespaces/default/configmaps
 raw() { kubectl get --raw "$1"; }
 for name in a b; do kubectl create configmap $name > /dev/null; done

@@ -1,4 +1,5 @@
 # args: --scene api-server
+# source: own output
 kubectl create configmap a > /dev/null
 kubectl patch configmap a -p '{"metadata":{"name":"b"}}'
 kubectl patch configmap a -p '{"metadata":{"namespace":"b"}}'

@@ -1,4 +1,5 @@
 # args: --scene kubeadm
+# source: own output
 P=/etc/kubernetes/pki
 export ETCDCTL_CACERT=$P/etcd/ca.crt ETCDCTL_CERT=$P/etcd/server.crt ETCDCTL_KEY=$P/etcd/server.key
 

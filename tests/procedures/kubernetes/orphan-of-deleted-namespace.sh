@@ -1,4 +1,5 @@
 # args: --scene kubeadm
+# source: documentation Kubernetes 1.37 source code, lifecycle/admission.go; adapted from a recording of 1.34
 # Kubernetes 1.37 admits updates in a missing namespace, which 1.34 refused. Only creates fail.
 P=/etc/kubernetes/pki/etcd
 export ETCDCTL_CACERT=$P/ca.crt ETCDCTL_CERT=$P/server.crt ETCDCTL_KEY=$P/server.key

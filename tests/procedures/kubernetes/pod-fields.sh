@@ -1,4 +1,5 @@
 # args: --scene api-server
+# source: own output
 # The effect of every pod field that the lab obeys. A unit test of `apimachinery` requires each to be here.
 kubectl create configmap settings --from-literal=colour=blue --from-literal=size=9 > /dev/null
 kubectl create secret generic db --from-literal=password=s3cr3t --from-literal=user=ann > /dev/null

@@ -1,4 +1,5 @@
 # args: --profile 3.7 --members 1
+# source: own output
 u=http://127.0.0.1:2379
 curl -s --create-dirs -o a/version -o a/health -D head $u/version $u/health; ls a; head -n 1 head | tr -d '\r'
 curl -s --fail-with-body $u/none; echo "rc $?"

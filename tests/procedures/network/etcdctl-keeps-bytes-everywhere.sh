@@ -1,4 +1,5 @@
 # args: --profile 3.7 --members 1
+# source: own output
 k=$(printf 'k\377') v=$(printf '\376')
 etcdctl put "$k" "$v"; etcdctl put "$(printf 'k\376')" other
 etcdctl get "$k" "$k$k" --hex

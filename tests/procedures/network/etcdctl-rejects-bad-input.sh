@@ -1,4 +1,5 @@
 # args: --profile 3.7 --members 1
+# source: own output
 etcdctl downgrade validate ''
 openssl genrsa -out key.pem 1024; etcdctl --cacert key.pem get a
 etcdctl member add m --peer-urls 'http://[::1:2380'

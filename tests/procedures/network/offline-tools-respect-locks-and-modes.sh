@@ -1,4 +1,5 @@
 # args: --profile 3.7 --members 1
+# source: own output
 d=/var/lib/etcd/m1.data
 # A snapshot inside the data directory is not locked, and a restore copies the database without a lock.
 etcdctl snapshot save $d/s.db > /dev/null 2>&1; etcdutl snapshot status $d/s.db > /dev/null; echo "snapshot: $?"

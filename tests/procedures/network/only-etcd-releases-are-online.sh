@@ -1,4 +1,5 @@
 # args: --scene one-machine
+# source: own output
 r=https://github.com/etcd-io/etcd/releases
 curl -s https://api.github.com/repos/etcd-io/etcd/releases/latest | grep browser_download_url | grep amd64 |
   cut -d '"' -f 4 | wget -qi -; ls

@@ -1,4 +1,5 @@
 # args: --profile 3.7 --members 1
+# source: own output
 echo x > f
 openssl md5 f; openssl sha1 < f; openssl dgst -sha224 -r f; openssl dgst -MD5 -c f
 openssl dgst -sha256 -binary f | openssl base64

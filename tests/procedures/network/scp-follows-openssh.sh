@@ -1,4 +1,5 @@
 # args: --scene scratch
+# source: own output
 h=controller-0; try() { "$@" < /dev/null; echo "rc $?"; }
 echo 1 > a; echo 2 > b; chmod 666 b; touch -d 2020-01-02 b; mkdir -p d/e; echo 3 > d/e/f
 try scp a $h:missing/

@@ -1,4 +1,5 @@
 # args: --scene scratch
+# source: own output
 try() { "$@" < /dev/null; echo "rc $?"; }
 ssh -n -o StrictHostKeyChecking=no -i key controller-0 -t -- printf %s "$(printf '\377')" | xxd -p
 mkdir .ssh; printf 'Host db\n  HostName controller-1\nHost *\n  BatchMode yes\n' > .ssh/config

@@ -1,4 +1,5 @@
 # args: --profile 3.7 --members 1
+# source: own output
 openssl ecparam -name prime256v1 -genkey -out k
 openssl req -x509 -key k -out c -subj /CN=s -addext subjectAltName=IP:127.0.0.1
 etcd --data-dir d --listen-client-urls https://127.0.0.1:4179 --advertise-client-urls https://127.0.0.1:4179 \

@@ -1,4 +1,5 @@
 # args: --members 1
+# source: recorded coreutils 9.1, gzip 1.12 and other tools of Debian 12
 yes abc | cat | tee /dev/null | tr a x | cut -c 1-2 | sed s/b/y/ | grep x | awk '{print $1}' | rev | nl | head -n 2
 yes | base64 | base64 -d | gzip | head -c 2 | od -An -tx1
 seq 1 1000000000 | uniq | tail -n +3 | head -n -2 | xargs -n 2 echo | head -n 2

@@ -1,4 +1,5 @@
 # args: --members 1
+# source: recorded bash 5.2.15, coreutils 9.1
 mkdir -p real/bin; ln -s real/bin link
 cat > link/run <<'END'
 #!/bin/bash -e

@@ -1,4 +1,5 @@
 # args: --members 1
+# source: own output
 yes | jq -R .; echo "rc $?"
 cat /dev/zero | etcdctl put k; echo "rc $?"; etcdctl get k | wc -c
 yes | head -n 1000001 | sort; echo "rc $?"

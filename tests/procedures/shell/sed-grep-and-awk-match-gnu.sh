@@ -1,4 +1,5 @@
 # args: --members 1
+# source: recorded sed 4.9, grep 3.8, mawk 1.3.4
 for script in 'a  one' 'a\  one' 'a \ \ one' 'i\    - a\n    - b' $'a\\\n  one\\\n  two' 'a\tone' 'a\\tone' \
     'c a\\b\x41' 'a one;p' $'1{i one\n}' '$a\' 's/x/[/' 's/\x78/\x26/' '1{b};p' 'N;s/x.y/z/'; do
   printf 'x\ny\n' | sed "$script" | paste -sd '|'

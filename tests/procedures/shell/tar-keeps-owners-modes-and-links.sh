@@ -1,4 +1,5 @@
 # args: --members 1
+# source: recorded tar 1.34
 umask 022; mkdir -p data/member/snap other out; echo db > data/member/snap/db; echo log > data/x.log; echo o > other/o
 ln -s member/snap/db data/link; chmod 700 data/member; chmod 600 data/member/snap/db; chown -R 1234:5678 data/member
 tar czf a.tgz --exclude '*.log' data -C other o; tar tzf a.tgz | sort

@@ -1,4 +1,5 @@
 # args: --profile 3.7 --members 1
+# source: own output
 etcdctl watch k -w json | jq -r '.Events[].kv.value | @base64d' | sed 's/^/got /' &
 sleep 1; etcdctl put k v > /dev/null; sleep 1; echo before the end; kill %1
 (echo > /dev/tcp/localhost/2379) && echo open; : < /dev/tcp/127.0.0.1/2390; echo "rc $?"

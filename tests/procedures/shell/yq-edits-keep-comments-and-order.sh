@@ -1,4 +1,5 @@
 # args: --members 1
+# source: own output
 cat > m.yaml <<'END'
 # head
 

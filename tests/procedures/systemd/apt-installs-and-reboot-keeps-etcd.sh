@@ -1,4 +1,5 @@
 # args: --scene one-machine
+# source: own output
 cd /etc/systemd/system
 unit() { local name=$1; shift; printf '%s\n' "$@" > "$name"; }
 apt-get update -qq; apt-get install -y jq golang-cfssl git; echo $?

@@ -1,4 +1,5 @@
 # args: --scene one-machine
+# source: own output
 cd /etc/systemd/system
 unit() { local name=$1; shift; printf '%s\n' "$@" > "$name"; }
 run() { unit $1.service '[Service]' Type=oneshot SyslogIdentifier=$1 "${@:2}"; systemctl start $1; journalctl -t $1 -o cat; }

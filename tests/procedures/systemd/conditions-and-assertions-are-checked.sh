@@ -1,4 +1,5 @@
 # args: --scene one-machine
+# source: own output
 cd /etc/systemd/system
 unit() { local name=$1; shift; printf '%s\n' "$@" > "$name"; }
 mkdir /srv/full /srv/none; echo x > /srv/full/a.db; touch /srv/empty; ln -s full /srv/link

@@ -1,4 +1,5 @@
 # args: --scene one-machine
+# source: own output
 cd /etc/systemd/system
 unit() { local name=$1; shift; printf '%s\n' "$@" > "$name"; }
 date -s '2026-03-02 06:23:30' > /dev/null; cd /tmp; useradd -r etcd

@@ -1,4 +1,5 @@
 # args: --scene one-machine
+# source: own output
 cd /etc/systemd/system
 unit() { local name=$1; shift; printf '%s\n' "$@" > "$name"; }
 daemon() { unit $1.service '[Unit]' "${@:2}" '[Service]' 'ExecStart=/bin/sleep 1000'; }

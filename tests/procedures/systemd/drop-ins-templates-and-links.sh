@@ -1,4 +1,5 @@
 # args: --scene one-machine
+# source: own output
 cd /etc/systemd/system
 unit() { local name=$1; shift; printf '%s\n' "$@" > "$name"; }
 mkdir -p a@.service.d /usr/lib/systemd/system/a@.service.d a@two.service.d

@@ -1,4 +1,5 @@
 # args: --scene one-machine
+# source: own output
 cd /etc/systemd/system
 unit() { local name=$1; shift; printf '%s\n' "$@" > "$name"; }
 say() { unit $1.service '[Service]' Type=oneshot "ExecStart=/bin/sh -c 'echo $2 > /tmp/said'" '[Install]' WantedBy=multi-user.target; }

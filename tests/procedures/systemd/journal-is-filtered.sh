@@ -1,4 +1,5 @@
 # args: --scene one-machine
+# source: own output
 cd /etc/systemd/system
 unit() { local name=$1; shift; printf '%s\n' "$@" > "$name"; }
 unit a.service '[Service]' Type=oneshot SyslogLevel=notice 'ExecStart=/bin/printf "<3>bad\\nplain\\n"'

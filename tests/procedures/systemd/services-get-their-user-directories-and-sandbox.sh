@@ -1,4 +1,5 @@
 # args: --scene one-machine
+# source: own output
 cd /etc/systemd/system
 unit() { local name=$1; shift; printf '%s\n' "$@" > "$name"; }
 useradd -r app; useradd -r backup; mkdir /srv/a /srv/b; echo secret > /root/key

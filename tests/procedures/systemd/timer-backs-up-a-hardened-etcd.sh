@@ -1,4 +1,5 @@
 # args: --scene one-machine
+# source: own output
 wget -q https://github.com/etcd-io/etcd/releases/download/v3.5.17/etcd-v3.5.17-linux-amd64.tar.gz
 tar -xf etcd-*.tar.gz; mv etcd-*/etcd* /usr/local/bin; useradd -r etcd; install -d -o etcd /var/lib/etcd
 cd /etc/systemd/system

@@ -1,4 +1,5 @@
 # args: --scene one-machine
+# source: own output
 cd /etc/systemd/system
 unit() { local name=$1; shift; printf '%s\n' "$@" > "$name"; }
 unit a.service '[Service]' 'ExecStart=/bin/sleep 1000' PrivateTmp=true DynamicUser=no LimitNOFILE=65536 MemoryMax=2G

@@ -1,4 +1,6 @@
 //! Kubernetes on top of the lab's etcd. Each test replays the transcript of the same name.
+//!
+//! The transcripts hold the lab's own output. Recordings of kubectl are in `tests/conformance/`.
 
 use lab::{CaseOutcome, run_case};
 

@@ -1,8 +1,11 @@
-//! Steps from runbooks and install guides, with the output that real programs give.
+//! Steps from runbooks and install guides, with their expected output.
 //!
 //! Each directory in `tests/procedures/` is one test. Every `NAME.sh` in it is piped to `etcd-lab
 //! sh`, with the arguments in its first line (`# args: --scene kubeadm`). Standard output and error
 //! together must equal `NAME.expected`, where `[..]` matches any text within a line.
+//!
+//! The second line names the source of that output; see `tests/README.md`. Only the scripts marked
+//! `# source: recorded` compare the lab with real programs.
 //!
 //! Set `ETCD_LAB_PROCEDURE=NAME` to run only the scripts whose names contain `NAME`.
 

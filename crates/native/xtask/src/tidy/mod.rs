@@ -7,6 +7,7 @@
 //! - [`words`]: the page's translations.
 //! - [`listed`]: every test file is compiled.
 //! - [`generated`]: generated code is up to date.
+//! - [`provenance`]: test scripts name the source of their expected output.
 //!
 //! Each rule returns findings as `path:line: message`.
 
@@ -15,6 +16,7 @@ pub mod layers;
 pub mod listed;
 pub mod mask;
 pub mod modules;
+pub mod provenance;
 pub mod pure;
 pub mod text;
 pub mod words;
@@ -70,6 +72,7 @@ pub fn check(root: &Path) -> Result<()> {
     findings.extend(layers::findings(&sources));
     findings.extend(listed::findings(&sources));
     findings.extend(generated::findings(&sources));
+    findings.extend(provenance::findings(&sources));
     findings.extend(words::findings(&sources));
     findings.sort();
     if !findings.is_empty() {

@@ -35,8 +35,10 @@ fn native_hash(scene: &frame::Scene) -> String {
 fn a_scene_is_the_same_run_on_the_page_as_natively() {
     let Some(page) = Lab::start() else { return };
     // A scene without a script has no run to compare.
-    let all = scenes().into_iter().filter(|scene| !scene.script.is_empty());
-    for scene in all.step_by(one_of(7)) {
+    let mut all = scenes();
+    all.retain(|scene| !scene.script.is_empty());
+    assert!(!all.is_empty(), "no scene has a script");
+    for scene in all.into_iter().step_by(one_of(7)) {
         page.open(&format!("?scene={}", scene.name));
         assert_eq!(page.count("[data-testid=console-log] li.block"), 1, "{}", scene.name);
         page.act(json!({"kind": "run", "until_ms": UNTIL_MS}));

@@ -11,7 +11,8 @@ use serde_json::{Value, json};
 use crate::cluster::Member;
 
 fn table(name: &str) -> Vec<Value> {
-    let text = test_support::external(&format!("etcdctl/{name}")).unwrap_or_default();
+    let Some(text) = test_support::external(&format!("etcdctl/{name}")) else { return Vec::new() };
+    assert!(!text.is_empty(), "{name} has no cases");
     text.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
 }
 
@@ -84,6 +85,7 @@ fn get_matches_the_test_table() {
         assert_eq!(list(&found), list(expect), "{case}");
     }
     println!("kv_get.jsonl: {} cases, {later} of them for later releases", cases.len());
+    assert!(later < cases.len(), "no case was compared");
 }
 
 #[test]

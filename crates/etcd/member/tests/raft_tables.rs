@@ -21,7 +21,7 @@ use report::{Judge, settle, tables};
 fn majority_and_joint_quorums_match_etcd() {
     let mut wrong = Vec::new();
     for folder in ["quorum", "raft-rs-quorum"] {
-        let Some(tables) = tables(folder) else { return };
+        let Some(tables) = tables(folder) else { continue };
         for (file, cases) in &tables {
             let mut judge = Judge::new(file, known::QUORUM);
             cases.iter().for_each(|case| judge.case(case, quorum::run(case)));

@@ -267,4 +267,5 @@ fn the_store_matches_etcds_robustness_model() {
         cases.len()
     );
     assert_eq!((cases.len(), same + other + skipped), (28, 180));
+    assert!(same > skipped, "only {same} operations were compared");
 }

@@ -211,6 +211,7 @@ mod tests {
     #[test]
     fn selectors_match_go() {
         let labels = LABELS.map(|text| serde_json::from_str::<Value>(text).unwrap());
+        let mut compared = 0;
         for line in include_str!("../tests/data/selectors.jsonl").lines() {
             let row: Value = serde_json::from_str(line).unwrap();
             let found = if let Some(text) = row["labels"].as_str() {
@@ -236,7 +237,9 @@ mod tests {
             };
             let found = found.map(|(text, matches)| (text.into(), Vec::from(matches).into()));
             assert_eq!(found, expected, "{line}");
+            compared += 1;
         }
+        assert_eq!(compared, 111);
     }
 
     proptest::proptest! {

@@ -166,5 +166,5 @@ fn the_real_auger_reads_and_writes_the_same() {
         assert_eq!(auger("encode", own.as_bytes()).unwrap_or_default(), value, "{key}");
         compared += 1;
     }
-    println!("{compared} values are read and written alike");
+    assert!(compared >= 90, "only {compared} values were compared");
 }

@@ -68,7 +68,7 @@ fn responses_match_the_recordings() {
         count += 1;
     }
     println!("http-notes: {count} answers");
-    assert!(recordings.is_empty() || count >= 20, "the notes have shrunk");
+    assert!(count >= 20, "the notes have shrunk");
 }
 
 fn without_gets(text: &str) -> String {

@@ -11,11 +11,13 @@ pub(crate) fn tables(folder: &str) -> Option<Vec<(String, Vec<Case>)>> {
         .map(|entry| entry.expect("a folder entry").file_name().into_string().expect("UTF-8"))
         .filter(|name| name.ends_with(".txt"))
         .collect();
+    assert!(!names.is_empty(), "{folder} has no tables");
     names.sort_unstable();
     let read = |name: String| {
         #[allow(clippy::disallowed_methods)] // a test reads its tables from real files
         let text = std::fs::read_to_string(dir.join(&name)).expect("a table");
         let cases = datadriven::parse(&text).unwrap_or_else(|e| panic!("{folder}/{name}: {e}"));
+        assert!(!cases.is_empty(), "{folder}/{name} has no cases");
         (format!("{folder}/{name}"), cases)
     };
     Some(names.into_iter().map(read).collect())

@@ -13,5 +13,6 @@ pub(crate) fn cases(name: &str) -> Option<Vec<Value>> {
 /// Prints a table's summary and fails if any case failed.
 pub(crate) fn settle(name: &str, cases: usize, wrong: &[String]) {
     println!("{name}: {cases} cases, {} passed, 0 known differences", cases - wrong.len());
+    assert!(cases > 0, "{name}: no case was compared");
     assert!(wrong.is_empty(), "{name}:\n{}", wrong.join("\n"));
 }

@@ -7,7 +7,9 @@ use serde_json::Value;
 /// The cases of a JSON Lines table, without its notes. If it is absent, prints a notice and returns
 /// none.
 pub(crate) fn cases(name: &str) -> Vec<Value> {
-    let text = test_support::external(name).unwrap_or_default();
+    let Some(text) = test_support::external(name) else { return Vec::new() };
     let lines = text.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
-    lines.filter(|case| case.get("name").is_some()).collect()
+    let cases: Vec<Value> = lines.filter(|case| case.get("name").is_some()).collect();
+    assert!(!cases.is_empty(), "{name} has no cases");
+    cases
 }

@@ -140,6 +140,7 @@ mod tests {
 
     #[test]
     fn name_validation_matches_go() {
+        let mut compared = 0;
         for line in include_str!("../../tests/data/selectors.jsonl").lines() {
             let row: Value = serde_json::from_str(line).unwrap();
             let Some(name) = row["name"].as_str() else { continue };
@@ -155,6 +156,8 @@ mod tests {
                     serde_json::from_value(row[rule].clone()).unwrap();
                 assert_eq!(errors, expected.unwrap_or_default(), "{rule} of {name:?}");
             }
+            compared += 1;
         }
+        assert_eq!(compared, 28);
     }
 }

@@ -97,8 +97,6 @@ fn bootstrap_value_sizes_match_a_real_server() {
             None => {}
         }
     }
-    if !text.is_empty() {
-        // Six roles have other rules since 1.37, and two objects hold another machine's address.
-        assert_eq!((same, others.len()), (178, 8), "{}", others.join("\n"));
-    }
+    // Six roles have other rules since 1.37, and two objects hold another machine's address.
+    assert_eq!((same, others.len()), (178, 8), "{}", others.join("\n"));
 }

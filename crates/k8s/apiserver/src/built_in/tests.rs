@@ -65,11 +65,11 @@ fn manifests_are_stored_as_on_a_real_server() {
             continue;
         };
         own["metadata"]["annotations"][APPLIED] = applied.clone();
-        kinds.push(text(&real, "/kind").to_string());
         let made = match bench.ask("POST", own) {
             Err(status) if status.reason == "AlreadyExists" => continue,
             made => made.unwrap(),
         };
+        kinds.push(text(&real, "/kind").to_string());
         assert_eq!(made["metadata"]["name"], real["metadata"]["name"]);
         let mut own = bench.object(&key);
         [&mut real, &mut own].into_iter().for_each(own_fields);
@@ -79,6 +79,7 @@ fn manifests_are_stored_as_on_a_real_server() {
     wrong.retain(|text| {
         !text.contains(".status.") && !text.contains("deployment.kubernetes.io/revision")
     });
+    assert!(kinds.len() >= 15, "too few objects were compared: {kinds:?}");
     assert!(wrong.is_empty(), "{kinds:?}\n{}", wrong.join("\n"));
 }
 
@@ -119,6 +120,7 @@ fn pod_admission_matches_a_real_server() {
         measured::differences(&real, &own, &key, &mut wrong);
         count += 1;
     }
+    assert_eq!(count, 11, "pods compared");
     assert!(wrong.is_empty(), "{count}\n{}", wrong.join("\n"));
 }
 

@@ -125,7 +125,7 @@ fn a_workload_is_described_as_recorded() {
         compare(&recorded.command, &text, &recorded.output);
         count += 1;
     }
-    assert!(count > 0, "no description was compared");
+    assert_eq!(count, 8, "descriptions compared");
 }
 
 /// The transcript is from kubectl 1.36. 1.37 prints more about probes.
@@ -137,7 +137,11 @@ fn a_cluster_is_described_as_in_the_transcript() {
     for part in transcript.split("\n$ kubectl describe ").skip(1) {
         let (command, rest) = part.split_once('\n').expect("is a line");
         let words: Vec<String> = command.split(' ').map(Into::into).collect();
-        let Some(object) = find(&world, &words) else { continue };
+        // The fixture has no node. `a_workload_is_described_as_recorded` covers that kind.
+        if words[0] == "node" {
+            continue;
+        }
+        let object = find(&world, &words).unwrap_or_else(|| panic!("no object for `{command}`"));
         let expected = rest.split("\n\n$ ").next().unwrap_or_default();
         let expected = expected.replace('#', "").replace("success=", "successThreshold=");
         let expected = expected.replace("failure=", "failureThreshold=");
@@ -151,7 +155,7 @@ fn a_cluster_is_described_as_in_the_transcript() {
         compare(command, &text.join("\n"), &expected);
         count += 1;
     }
-    println!("{count} descriptions are the same");
+    assert_eq!(count, 7, "descriptions compared");
 }
 
 /// Recorded with kubectl 1.37.2 against a stub server with the same objects.
@@ -159,6 +163,7 @@ fn a_cluster_is_described_as_in_the_transcript() {
 fn all_kinds_are_described_as_recorded() {
     let world = World::read(include_str!("../../tests/fixtures/kinds.json"));
     let recorded = format!("\n{}", include_str!("../../tests/fixtures/kinds.txt"));
+    assert_eq!(recorded.matches("\n$ ").count(), 36, "recorded descriptions");
     for part in recorded.split("\n$ ").skip(1) {
         let (title, expected) = part.split_once('\n').expect("is a line");
         let (kind, name) = title.split_once(' ').expect("are two words");
@@ -194,7 +199,7 @@ fn objects_of_any_shape_are_described() {
             count += 1;
         }
     }
-    println!("{count} objects are described");
+    assert!(count >= 100, "only {count} objects were described");
 }
 
 fn places(value: &Value, path: String, found: &mut Vec<String>) {

@@ -56,6 +56,7 @@ fn every_command_and_flag_is_known_or_named_as_absent() {
     println!("{} are not in this lab: {}", absent.len(), absent.join(", "));
     println!("{flags_known} flags of theirs, and {flags_idle} that change nothing here");
     println!("{} are not in this lab: {}", flags_absent.len(), flags_absent.join(", "));
+    assert!(known.len() >= 30 && flags_known >= 100, "too few commands or flags were checked");
     assert!(missing.is_empty(), "{} are in neither list:\n{}", missing.len(), missing.join("\n"));
 }
 

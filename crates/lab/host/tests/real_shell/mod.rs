@@ -135,6 +135,7 @@ fn scripts_behave_as_in_bash() {
     scripts.extend((first..first + count.unwrap_or(SCRIPTS)).map(grammar::script));
     let folder = scratch();
     let (mut differ, mut report) = (0, String::new());
+    let mut compared = 0;
     for (batch, scripts) in scripts.chunks(BATCH).enumerate() {
         let own = folder.join(format!("batch{batch}"));
         let Some(results) = there(scripts, &own) else {
@@ -146,6 +147,7 @@ fn scripts_behave_as_in_bash() {
             if [SEGMENTATION_FAULT, TIMED_OUT].contains(&status) {
                 continue;
             }
+            compared += 1;
             let (ours, code) = here(script);
             if (&ours, code) != (&out, status) {
                 differ += 1;
@@ -161,5 +163,6 @@ fn scripts_behave_as_in_bash() {
     }
     fs::remove_dir_all(&folder).expect("the folder goes");
     println!("{} scripts, {written} of them written by hand; {differ} differ", scripts.len());
+    assert!(compared * 10 >= scripts.len() * 9, "bash finished only {compared} scripts");
     assert!(differ == 0, "{differ} of {} scripts differ:\n{report}", scripts.len());
 }

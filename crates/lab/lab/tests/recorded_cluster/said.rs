@@ -273,11 +273,11 @@ fn every_command_is_answered_as_by_a_real_cluster() {
             }
         }
     }
-    println!("{same} answers are the same");
     assert!(
         wrong.is_empty(),
         "{} commands are answered otherwise:\n\n{}",
         wrong.len(),
         wrong.join("\n")
     );
+    assert!(same >= 80, "only {same} answers are the same");
 }

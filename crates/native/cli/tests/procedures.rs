@@ -12,7 +12,7 @@
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
-use crate::support::etcd_lab;
+use crate::support::{TempDir, etcd_lab};
 
 const FILTER_VARIABLE: &str = "ETCD_LAB_PROCEDURE";
 
@@ -44,20 +44,25 @@ fn check_directory(directory: &str) {
         scripts
             .retain(|path| path.file_name().expect("a name").to_string_lossy().contains(&filter));
     }
-    let failures: Vec<String> = scripts.iter().filter_map(|script| failure(script)).collect();
+    let temp = TempDir::new(&format!("procedures-{directory}"));
+    let failures: Vec<String> =
+        scripts.iter().filter_map(|script| failure(script, &temp)).collect();
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
 /// Runs a script, and describes the difference if its output is not the expected one.
-fn failure(script: &Path) -> Option<String> {
-    let text = String::from_utf8_lossy(&std::fs::read(script).expect("a script")).into_owned();
+fn failure(script: &Path, temp: &TempDir) -> Option<String> {
+    let text = std::fs::read_to_string(script).expect("a script in UTF-8");
     let args = text.lines().next().and_then(|line| line.strip_prefix("# args:"));
     let args = args.unwrap_or_else(|| panic!("{script:?} must start with `# args:`"));
+    // Each line is an input of the session, so leave out the one that only describes the test.
+    let lines = text.split_inclusive('\n').filter(|line| !line.starts_with("# source:"));
+    temp.write("input", lines.collect::<String>());
     let (mut reader, writer) = std::io::pipe().expect("a pipe");
     // The command holds the pipe's writing ends, so it must be dropped before reading to the end.
     let mut child = etcd_lab(&["sh"])
         .args(args.split_whitespace())
-        .stdin(std::fs::File::open(script).expect("a script"))
+        .stdin(std::fs::File::open(temp.0.join("input")).expect("a script"))
         .stdout(writer.try_clone().expect("a second writer"))
         .stderr(writer)
         .spawn()

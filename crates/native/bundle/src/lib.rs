@@ -1,6 +1,8 @@
 //! Builds the static site from compiled Wasm modules and sources: wasm-bindgen's glue, hashed names
 //! and precompressed copies. Crate `xtask` compiles the modules and runs this as a separate
 //! program, so that the bundler's dependencies compile in parallel with them.
+//!
+//! It does not run `wasm-opt`, which takes minutes and saves little after brotli compression.
 
 pub mod assets;
 pub mod bindgen;

@@ -80,8 +80,9 @@ impl Contents {
     /// The items that contain every word of the query, best first. English is always searched,
     /// because commands and error messages are English in every language.
     pub fn search(&self, query: &str, language: &str) -> Vec<Hit<'_>> {
-        // Pasted error messages have quotes and colons around their words.
+        // Unicode lower-casing would add its tables to the page's download.
         let query = query.to_ascii_lowercase();
+        // Pasted error messages have quotes and colons around their words.
         let terms = query.split_ascii_whitespace().map(|term| term.trim_matches(PUNCTUATION));
         let terms: Vec<&str> = terms.filter(|term| !term.is_empty()).collect();
         let documents =

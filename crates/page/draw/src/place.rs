@@ -134,7 +134,7 @@ pub(crate) fn sin_cos(angle: f64) -> (f64, f64) {
 }
 
 /// Formats a coordinate with at most one decimal. Avoids the float formatter, which is large and
-/// otherwise unused in the page (`docs/figures.md`, sizes).
+/// otherwise unused in the page.
 pub fn num(value: f64) -> String {
     let tenths = (value * 10.0).round() as i64;
     let sign = if tenths < 0 { "-" } else { "" };

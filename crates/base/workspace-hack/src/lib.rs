@@ -1,6 +1,6 @@
 //! Unifies the features of shared dependencies so that each is compiled only once.
 //!
-//! A test run has seven builds: `cargo xtask`, the bundler, the page's four Wasm modules and the
+//! A test run has several builds: `cargo xtask`, the bundler, each of the page's Wasm modules and the
 //! tests. Cargo resolves features separately for each. If two builds differ in even one feature of
 //! a package, that package and all its dependants are compiled again, which would account for a
 //! quarter of the compile time.

@@ -1,4 +1,4 @@
-//! The authentication part of the TLS 1.2 handshake, the version that etcd pins.
+//! The authentication part of the TLS 1.2 handshake. The simulation also uses it for TLS 1.3.
 //!
 //! The client sends 32 random bytes. The server answers with 32 more, its chain and a signature
 //! over both. The client verifies them and, if asked for a certificate, sends its chain and a

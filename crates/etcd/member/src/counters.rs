@@ -10,6 +10,7 @@ use primitives::MessageKind;
 use proto::Code;
 use proto::etcdserverpb::InternalRaftRequest;
 
+use crate::effect::Effect;
 use crate::io::{DiskOp, Output};
 use crate::peers::Peers;
 use crate::{CallId, MemberConfig, Micros, limits};
@@ -248,8 +249,9 @@ impl Counters {
     }
 
     /// Counts the outputs of a turn.
-    pub(crate) fn left(&mut self, now: Micros, outputs: &[Output], peers: &Peers) {
-        for output in outputs {
+    pub(crate) fn left(&mut self, now: Micros, effects: &[Effect], peers: &Peers) {
+        for effect in effects {
+            let Effect::Output(output) = effect else { continue };
             match output {
                 Output::Peer { to, bytes, label } => {
                     let is_active = peers.active_since_us(*to).is_some();

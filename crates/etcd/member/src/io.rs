@@ -15,14 +15,6 @@ use crate::{DiskFile, KeyFiles, MemberConfig};
 /// One call of one client, unique in the session.
 pub type CallId = u64;
 
-/// With [`ServerOptions::logs`](crate::ServerOptions::logs), a member reports each
-/// [`LogEvent`](crate::LogEvent) as an [`Output::Message`] on this stream, encoded by
-/// [`primitives::encode`].
-pub const LOG_STREAM: CallId = CallId::MAX;
-/// With the same option, an empty message on this stream means that rafthttp's prober is due. Only
-/// the network knows why a peer is unreachable, so the member's owner probes and logs the failures.
-pub const PROBE_STREAM: CallId = CallId::MAX - 1;
-
 /// An event delivered to a member.
 #[derive(Clone, Debug, PartialEq, Hash, Serialize, Deserialize)]
 pub enum Input {

@@ -1,7 +1,7 @@
 //! One etcd member as a deterministic actor: raft, apply, reads, streams, membership and the API.
 //!
-//! [`Member::turn`] is the whole contract: all events of one instant go in as [`Input`]s, and all
-//! effects come out as [`Output`]s. It reads no clock, uses no OS randomness and touches no file;
+//! [`Member::step`] is the whole contract: all events of one instant go in as [`Input`]s, and all
+//! effects come out as [`Effect`]s. It reads no clock, uses no OS randomness and touches no file;
 //! the same inputs give the same outputs, natively and in wasm.
 //!
 //! It has three layers, which interact only through their interfaces:
@@ -18,10 +18,12 @@
 mod body;
 mod bootstrap;
 pub mod chance;
+mod compat;
 mod conf_change;
 mod consensus;
 mod counters;
 mod data_dir;
+mod effect;
 pub mod id;
 mod initial;
 mod io;
@@ -42,12 +44,11 @@ mod version;
 
 pub use auth::{AuthInfo, TokenProvider};
 pub use bootstrap::Bootstrap;
+pub use compat::{LOG_STREAM, PROBE_STREAM};
 pub use conf_change::{Change, Kind as ChangeKind};
 pub use data_dir::{id_on_disk, is_log_file};
-pub use io::{
-    AppliedEntry, CallId, DiskOp, Input, LOG_STREAM, LogDigest, Output, PROBE_STREAM, PeerLabel,
-    Trace,
-};
+pub use effect::{Effect, FatalError, FatalKind};
+pub use io::{AppliedEntry, CallId, DiskOp, Input, LogDigest, Output, PeerLabel, Trace};
 pub use limits::SHARED_BYTES_MIN;
 pub use member::Member;
 pub use member::sample::{CounterId, MetricsSample};

@@ -12,13 +12,12 @@ use proto::Status;
 use crate::io::{DiskOp, Output, PeerLabel, Trace};
 use crate::log::Values;
 use crate::peer_message::PeerMessage;
-use crate::{CallId, LogEvent, LogMessage, limits};
+use crate::{CallId, Effect, FatalError, FatalKind, LogEvent, LogMessage, limits};
 
 #[derive(Default)]
 pub(crate) struct Outbox {
-    outputs: Vec<Output>,
-    /// The reason for a fatal error.
-    fatal: Option<String>,
+    outputs: Vec<Effect>,
+    fatal: Option<FatalError>,
     /// Ticks since the start.
     ticks: u64,
     /// Tick of the last message to each peer.
@@ -39,8 +38,7 @@ impl Outbox {
             logged.clear();
         }
         if self.ticks.is_multiple_of(limits::PROBE_TICKS) {
-            self.outputs
-                .push(Output::Message { call: crate::PROBE_STREAM, message: bytes::Bytes::new() });
+            self.outputs.push(Effect::ProbePeers);
         }
     }
 
@@ -51,8 +49,7 @@ impl Outbox {
         *count += 1;
         if *count <= limits::LOG_SAMPLE || count.is_multiple_of(limits::LOG_SAMPLE) {
             let values = values.iter().map(ToString::to_string).collect();
-            let message = primitives::encode(&LogEvent { message, values }).into();
-            self.outputs.push(Output::Message { call: crate::LOG_STREAM, message });
+            self.outputs.push(Effect::Log(LogEvent { message, values }));
         }
     }
 
@@ -62,21 +59,25 @@ impl Outbox {
     }
 
     /// Moves all outputs to the end of `out`.
-    pub(crate) fn empty_into(&mut self, out: &mut Vec<Output>) {
+    pub(crate) fn empty_into(&mut self, out: &mut Vec<Effect>) {
         out.append(&mut self.outputs);
     }
 
     /// Records a fatal error; the member exits at the end of this turn.
-    pub(crate) fn fail(&mut self, reason: String) {
-        self.fatal = Some(reason);
+    pub(crate) fn fail(&mut self, kind: FatalKind, reason: String) {
+        self.fatal = Some(kind.error(reason));
     }
 
-    pub(crate) fn take_fatal(&mut self) -> Option<String> {
+    pub(crate) fn fatal_error(&self) -> Option<&FatalError> {
+        self.fatal.as_ref()
+    }
+
+    pub(crate) fn take_fatal(&mut self) -> Option<FatalError> {
         self.fatal.take()
     }
 
     pub(crate) fn trace(&mut self, trace: Trace) {
-        self.outputs.push(Output::Trace(trace));
+        self.outputs.push(Effect::Output(Output::Trace(trace)));
     }
 
     /// The position of the next output.
@@ -86,32 +87,32 @@ impl Outbox {
 
     /// Inserts a trace event at an earlier position.
     pub(crate) fn trace_at(&mut self, place: usize, trace: Trace) {
-        self.outputs.insert(place, Output::Trace(trace));
+        self.outputs.insert(place, Effect::Output(Output::Trace(trace)));
     }
 
     /// Submits disk operations; `op` 0 requests no completion notification.
     pub(crate) fn disk(&mut self, op: u64, ops: Vec<DiskOp>) {
-        self.outputs.push(Output::Disk { op, ops });
+        self.outputs.push(Effect::Output(Output::Disk { op, ops }));
     }
 
     /// Writes the backend file without waiting for completion. An error is fatal.
     pub(crate) fn backend(&mut self, written: Result<DiskOp, String>) {
         match written {
             Ok(op) => self.disk(0, vec![op]),
-            Err(reason) => self.fail(reason),
+            Err(reason) => self.fail(FatalKind::Disk, reason),
         }
     }
 
     pub(crate) fn peer(&mut self, to: u64, bytes: Bytes, label: PeerLabel) {
         self.sent_ticks.insert(to, self.ticks);
-        self.outputs.push(Output::Peer { to, bytes, label });
+        self.outputs.push(Effect::Output(Output::Peer { to, bytes, label }));
     }
 
     /// Sends a non-raft message, which the diagram shows as `kind`.
     pub(crate) fn send_peer_message(&mut self, to: u64, message: &PeerMessage, kind: MessageKind) {
         match message.encode() {
             Ok(bytes) => self.peer(to, bytes, PeerLabel { kind, ..PeerLabel::default() }),
-            Err(reason) => self.fail(reason),
+            Err(reason) => self.fail(FatalKind::PeerMessage, reason),
         }
     }
 
@@ -134,12 +135,12 @@ pub(crate) struct Answers<'a> {
 impl Answers<'_> {
     /// The response to a call, or the end of a stream; `index` is the entry that it acknowledges.
     pub(crate) fn reply(&mut self, call: CallId, result: Result<Bytes, Status>, index: u64) {
-        self.out.outputs.push(Output::Reply { call, result, index });
+        self.out.outputs.push(Effect::Output(Output::Reply { call, result, index }));
     }
 
     /// A response message on an open stream.
     pub(crate) fn message(&mut self, call: CallId, message: Bytes) {
-        self.out.outputs.push(Output::Message { call, message });
+        self.out.outputs.push(Effect::Output(Output::Message { call, message }));
     }
 
     /// Sends a request or response to a peer's services.
@@ -152,8 +153,8 @@ impl Answers<'_> {
     }
 
     /// Makes the member exit at the end of this turn.
-    pub(crate) fn fail(&mut self, reason: String) {
-        self.out.fail(reason);
+    pub(crate) fn fail(&mut self, kind: FatalKind, reason: String) {
+        self.out.fail(kind, reason);
     }
 
     /// The backend's file.

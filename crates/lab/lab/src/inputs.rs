@@ -8,7 +8,7 @@ use frame::session::{LineResult, Log, Recorded, What};
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::consoles::ConsoleId;
-use crate::{Lab, Micros};
+use crate::{Lab, LabError, Micros};
 
 #[derive(Default)]
 pub(crate) struct InputLog {
@@ -40,12 +40,22 @@ pub enum Applied {
     Done(String),
 }
 
+impl Applied {
+    /// The output that is available at once.
+    pub fn into_output(self) -> String {
+        match self {
+            Applied::Done(output) => output,
+            Applied::Started(_) => String::new(),
+        }
+    }
+}
+
 impl Lab {
     /// Applies an input now and records it.
     ///
     /// # Errors
     /// If the terminal does not exist or the action is refused. Nothing is recorded then.
-    pub fn apply(&mut self, what: What) -> Result<Applied, String> {
+    pub fn try_apply(&mut self, what: What) -> Result<Applied, LabError> {
         let applied = self.deliver(&what)?;
         if what != What::Act(Action::Status) {
             self.record_input(what);
@@ -58,20 +68,20 @@ impl Lab {
     pub fn apply_recorded(&mut self, what: What) -> Result<Applied, String> {
         let applied = self.deliver(&what);
         self.record_input(what);
-        applied
+        applied.map_err(|error| error.message)
     }
 
     fn record_input(&mut self, what: What) {
         self.inputs.inputs.push(Recorded { time_us: self.world.now(), what });
     }
 
-    fn deliver(&mut self, what: &What) -> Result<Applied, String> {
+    fn deliver(&mut self, what: &What) -> Result<Applied, LabError> {
         let began = what.host().map(|host| self.console_named(host)).transpose()?;
         let began = began.unwrap_or_default();
         let (machine, _) = self.consoles.present(began);
         match what {
             What::Act(action) => {
-                let result = self.world.act(action);
+                let result = self.world.try_act(action);
                 self.take_notices();
                 return result.map(Applied::Done);
             }
@@ -126,17 +136,14 @@ impl Lab {
     }
 
     /// Runs a user's action on the cluster. Returns the output of the `lab` command.
-    pub fn act(&mut self, action: &Action) -> Result<String, String> {
-        match self.apply(What::Act(action.clone()))? {
-            Applied::Done(output) => Ok(output),
-            Applied::Started(_) => Ok(String::new()),
-        }
+    pub fn try_act(&mut self, action: &Action) -> Result<String, LabError> {
+        self.try_apply(What::Act(action.clone())).map(Applied::into_output)
     }
 
     /// Enters a line at a console: that of a machine, by its name, or another of its consoles, as in
     /// `controller-0:1`. Output and end come as events with the number returned.
-    pub fn exec(&mut self, host: &str, line: &str) -> Result<u64, String> {
-        self.apply(What::Exec { host: host.into(), line: line.into() })?;
+    pub fn try_exec(&mut self, host: &str, line: &str) -> Result<u64, LabError> {
+        self.try_apply(What::Exec { host: host.into(), line: line.into() })?;
         Ok(self.inputs.lines.len() as u64)
     }
 

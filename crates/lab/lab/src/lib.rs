@@ -12,6 +12,7 @@ pub mod answers;
 mod case_pki;
 pub mod checkpoints;
 mod clients;
+mod compat;
 #[cfg(feature = "host")]
 mod conform;
 mod consoles;
@@ -22,6 +23,8 @@ mod inputs;
 mod load;
 mod machines;
 mod pace;
+#[doc(hidden)]
+pub mod page_server;
 mod script;
 mod session;
 #[cfg(feature = "host")]
@@ -32,8 +35,8 @@ mod typing;
 
 pub use clients::{ClientReport, OpCount, SimulatedClients};
 pub use cluster::{
-    ActorTrace, Batch, DiskTally, HostAnswer, MemberAnswer, Micros, NetworkOptions, Planted, Turn,
-    Window, WorldOptions, run_member,
+    ActorTrace, Batch, DiskTally, HostAnswer, LabError, LabErrorKind, MemberAnswer, Micros,
+    NetworkOptions, Planted, Turn, Window, WorldOptions, run_member,
 };
 #[cfg(feature = "host")]
 pub use conform::{CaseOutcome, CasePlan, known_difference, run_case};
@@ -52,6 +55,6 @@ pub use load::{
 pub use member::{Input, Member, MemberStatus, Output, PlantedBug};
 pub use pace::Pace;
 pub use script::{Script, ScriptLine, parse_time_us};
-pub use session::{EPOCH_US, Lab, LabEvent, RawOutput};
+pub use session::{EPOCH_US, Lab, LabConfig, LabEvent, RawOutput};
 #[cfg(feature = "host")]
 pub use sim::{SimOptions, SimReport, simulate, simulate_scene};

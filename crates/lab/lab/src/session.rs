@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use cluster::LabErrorKind::{InvalidMachine, InvalidMemberCount, UnknownHost, UnknownRelease};
 use cluster::{
-    ActorId, Answer, Ask, Console, HostAnswer, HostInput, HostOptions, HostOutput, MemberAnswer,
-    Notice, Prompt, Window, World, WorldOptions, run_host,
+    ActorId, Answer, Ask, Console, HostAnswer, HostInput, HostOptions, HostOutput, LabError,
+    MemberAnswer, Notice, Prompt, Window, World, WorldOptions, run_host,
 };
 use frame::{Action, After, Frame, HostView, Kind, Looked, MEMBERS_MAX, SessionOptions};
 #[cfg(feature = "host")]
@@ -112,62 +113,63 @@ pub struct Lab {
     pub(crate) step: Option<crate::step::StepState>,
 }
 
+/// The settings of a session, including those that the page does not offer.
+#[non_exhaustive]
+pub struct LabConfig {
+    pub options: SessionOptions,
+    pub world: WorldOptions,
+    /// The flags of all members. The session still sets their identity and initial state.
+    pub flags: MemberConfig,
+    /// A member without an entry has its usual port. The others answer on that too, so that the
+    /// console's etcdctl finds them without flags.
+    pub client_ports: Vec<u16>,
+    /// The Unix time of virtual time zero.
+    pub epoch_us: Micros,
+}
+
+impl LabConfig {
+    pub fn new(options: SessionOptions) -> LabConfig {
+        LabConfig {
+            world: WorldOptions::new(options.seed),
+            options,
+            flags: MemberConfig::default(),
+            client_ports: Vec::new(),
+            epoch_us: EPOCH_US,
+        }
+    }
+}
+
 impl Lab {
     /// A new session with its members starting. The error names the invalid option.
     #[cfg(feature = "host")]
-    pub fn new(options: SessionOptions) -> Result<Lab, String> {
-        Lab::with_world(options.clone(), WorldOptions::new(options.seed))
+    pub fn try_new(options: SessionOptions) -> Result<Lab, LabError> {
+        Lab::from_config(LabConfig::new(options), |options| Box::new(Host::new(options)))
     }
 
-    /// Like `new`, with custom world options for simulation.
-    #[cfg(feature = "host")]
-    pub fn with_world(options: SessionOptions, world: WorldOptions) -> Result<Lab, String> {
-        Lab::with_flags(options, world, MemberConfig::default())
-    }
-
-    /// Like `with_world`, with custom flags for all members. The session still sets their identity
-    /// and initial state.
-    #[cfg(feature = "host")]
-    pub fn with_flags(
-        options: SessionOptions,
-        world: WorldOptions,
-        flags: MemberConfig,
-    ) -> Result<Lab, String> {
-        Lab::with_console(options, world, flags, |options| Box::new(Host::new(options)))
-    }
-
-    /// The same with a console whose code is made, and may run, elsewhere.
-    pub fn with_console(
-        options: SessionOptions,
-        world: WorldOptions,
-        flags: MemberConfig,
+    /// A new session whose consoles are created by `console`, and may run elsewhere.
+    pub fn from_config(
+        config: LabConfig,
         console: impl FnMut(HostOptions) -> Box<dyn Console>,
-    ) -> Result<Lab, String> {
-        Lab::with_ports(options, world, flags, (&[], EPOCH_US), console)
-    }
-
-    /// The same with the members' client ports and the Unix time of virtual time zero. A member
-    /// without an entry in `ports` has its usual port. The others answer on that too, so that the
-    /// console's etcdctl finds them without flags.
-    pub fn with_ports(
-        options: SessionOptions,
-        world: WorldOptions,
-        flags: MemberConfig,
-        (ports, epoch_us): (&[u16], Micros),
-        console: impl FnMut(HostOptions) -> Box<dyn Console>,
-    ) -> Result<Lab, String> {
+    ) -> Result<Lab, LabError> {
+        let LabConfig { options, world, flags, client_ports, epoch_us } = config;
         let has_machines = !options.machines.is_empty();
         if !has_machines && !(1..=MEMBERS_MAX).contains(&options.members) {
-            return Err(format!("members must be 1 to {MEMBERS_MAX}, not {}", options.members));
+            return Err(InvalidMemberCount
+                .error(format!("members must be 1 to {MEMBERS_MAX}, not {}", options.members)));
         }
         let profile = Profile::parse(&options.profile).ok_or_else(|| {
-            format!("profile '{}' is not in this lab: {}", options.profile, Profile::names())
+            UnknownRelease.error(format!(
+                "profile '{}' is not in this lab: {}",
+                options.profile,
+                Profile::names()
+            ))
         })?;
         let mut world = World::new(world);
         if !has_machines {
             world.add_host("client");
         }
-        let machines = machines::build(&options, (profile, epoch_us), &mut world, console)?;
+        let machines = machines::build(&options, (profile, epoch_us), &mut world, console)
+            .map_err(|message| InvalidMachine.error(message))?;
         let mut lab = Lab {
             world,
             machines,
@@ -185,7 +187,7 @@ impl Lab {
             options,
         };
         if !has_machines {
-            lab.add_members(&MemberConfig { profile, epoch_us, ..flags }, ports);
+            lab.add_members(&MemberConfig { profile, epoch_us, ..flags }, &client_ports);
         }
         lab.take_notices();
         Ok(lab)
@@ -253,7 +255,7 @@ impl Lab {
     }
 
     /// The console that a text names.
-    pub(crate) fn console_named(&self, host: &str) -> Result<ConsoleId, String> {
+    pub(crate) fn console_named(&self, host: &str) -> Result<ConsoleId, LabError> {
         let (name, console) = match host.rsplit_once(':') {
             Some((name, console)) => (name, console.parse::<u16>().ok()),
             None => (host, Some(0)),
@@ -262,7 +264,7 @@ impl Lab {
         let at = at.map(|at| at as u16).or((name == "client").then_some(CLIENT));
         at.zip(console).filter(|(_, console)| *console < OWN_CONSOLES_MAX).ok_or_else(|| {
             let names: Vec<&str> = self.machines.iter().map(|it| it.name.as_str()).collect();
-            format!("no host named '{host}'; there is {}", names.join(", "))
+            UnknownHost.error(format!("no host named '{host}'; there is {}", names.join(", ")))
         })
     }
 

@@ -8,8 +8,7 @@ use bytes::Bytes;
 use cluster::LATENCY_US_MIN;
 use frame::{Action, ToLab};
 use host::{Host, HostOptions};
-use lab::{InProcess, Lab, Micros, SessionOptions, WorldOptions};
-use member::MemberConfig;
+use lab::{InProcess, Lab, LabConfig, Micros, SessionOptions};
 use tokio::net::TcpListener;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::Instant;
@@ -79,15 +78,18 @@ impl Driver {
         listeners: Vec<TcpListener>,
         (sender, events): (Events, mpsc::UnboundedReceiver<Event>),
     ) -> Result<Driver, String> {
-        let mut world = WorldOptions::new(options.seed);
-        (world.network.latency_us, world.disk_latency_us) = (LATENCY_US_MIN, LATENCY_US_MIN);
-        let flags = MemberConfig { wal_segment_bytes: WAL_SEGMENT_BYTES, ..Default::default() };
-        let (clock, numbers) =
-            (Clock::starting_at(BOOT_US), listeners.iter().map(port_of).collect::<Vec<_>>());
+        let clock = Clock::starting_at(BOOT_US);
+        let mut config = LabConfig::new(options);
+        config.world.network.latency_us = LATENCY_US_MIN;
+        config.world.disk_latency_us = LATENCY_US_MIN;
+        config.flags.wal_segment_bytes = WAL_SEGMENT_BYTES;
+        config.client_ports = listeners.iter().map(port_of).collect();
+        config.epoch_us = clock.epoch_us();
         // Kubernetes' code decodes the values of a real API server for the page.
-        let mut lab = Lab::with_ports(options, world, flags, (&numbers, clock.epoch_us()), |it| {
+        let mut lab = Lab::from_config(config, |it| {
             Box::new(Host::new(HostOptions { has_kubernetes: true, ..it }))
-        })?;
+        })
+        .map_err(|error| error.message)?;
         lab.world_mut().serve_outside();
         let mut cluster = InProcess::new(lab);
         cluster.run_until(BOOT_US);

@@ -7,9 +7,12 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use cluster::KEEPS_WALL_TIME;
-use frame::session::What;
-use frame::{Action, After, FLIGHT_LINGER_WALL_MS, FromLab, Kind, ToLab};
+use frame::session::{CheckpointReport, Seek, What};
+use frame::{
+    Action, DrillAsk, FLIGHT_LINGER_WALL_MS, FromLab, LoadKind, Look, Step, ToLab, WorkerReport,
+};
 use lab::answers::Answers;
+use lab::page_server::PageServer;
 use lab::{Applied, InProcess, Lab, LabEvent};
 use tokio::sync::mpsc;
 use tokio::time::Instant;
@@ -81,62 +84,7 @@ impl Page {
     }
 
     pub(crate) fn handle(&mut self, cluster: &mut InProcess, message: ToLab) {
-        let (call, what) = match message {
-            ToLab::Input { call, what } => (call, what),
-            ToLab::Act { call, action } => (call, What::Act(action)),
-            ToLab::Exec { call, host, line } => (call, What::Exec { host, line }),
-            ToLab::Interrupt { host } => (0, What::Interrupt { host }),
-            ToLab::EndOfInput { host } => (0, What::EndOfInput { host }),
-            ToLab::Editor { host, edit, request } => (0, What::Editor { host, edit, request }),
-            ToLab::Edited { host, edit, text } => {
-                self.edits.remove(&edit);
-                (0, What::Edited { host, edit, text })
-            }
-            ToLab::Start { .. } => return self.answers.with_frame(FromLab::Ready),
-            ToLab::WantFrame { at_rest } => {
-                (self.wants_frame, self.at_rest) = (true, at_rest);
-                return;
-            }
-            query => return self.post(&answer(cluster, query)),
-        };
-        self.input(cluster.lab_mut(), call, what);
-    }
-
-    fn input(&mut self, lab: &mut Lab, call: u64, what: What) {
-        if let What::Act(action) = what {
-            return self.act(lab, call, &action);
-        }
-        let is_line = what.command().is_some() || matches!(what, What::Upload { .. });
-        let host = what.host().map(String::from);
-        match lab.apply(what) {
-            Ok(Applied::Started(exec)) => {
-                self.answers.exec(exec, call);
-                self.terminals.extend(host);
-            }
-            Err(text) if is_line => {
-                let (output, after) = (format!("{text}\n"), After::default());
-                self.answers.with_frame(FromLab::Done { call, code: 1, output, after });
-            }
-            Ok(Applied::Done(_)) | Err(_) => {}
-        }
-    }
-
-    fn act(&mut self, lab: &mut Lab, call: u64, action: &Action) {
-        match action {
-            _ if action.is_about_time() => self.answers.acted(call, Err(KEEPS_WALL_TIME.into())),
-            Action::Wait { target } => match lab.world().port_by_target(target) {
-                Ok(port) => self.answers.at_health(call, Some(port)),
-                Err(text) => self.answers.acted(call, Err(text)),
-            },
-            Action::Settle => self.answers.at_health(call, None),
-            Action::Member { kind: Kind::Stop | Kind::Trap, member } => {
-                match (lab.world().member_named(member), lab.act(action)) {
-                    (Ok(actor), Ok(_)) => self.answers.at_end(call, actor),
-                    (_, result) => self.answers.acted(call, result),
-                }
-            }
-            _ => self.answers.acted(call, lab.act(action)),
-        }
+        AttachedSession { page: self, cluster }.handle_message(message);
     }
 
     /// When the frame that the page has asked for is due.
@@ -216,34 +164,100 @@ impl Page {
     }
 }
 
-/// The answer to a message that only reads.
-fn answer(cluster: &InProcess, query: ToLab) -> FromLab {
-    let lab = cluster.lab();
-    match query {
-        ToLab::Look { call, look } => {
-            FromLab::Looked { call, looked: cluster.look(&look).map(Box::new) }
+/// A page and its cluster, for the duration of one message.
+struct AttachedSession<'a> {
+    page: &'a mut Page,
+    cluster: &'a mut InProcess,
+}
+
+impl AttachedSession<'_> {
+    /// For messages that an attached page never sends and that have no error reply: it offers no
+    /// seek, and runs benchmarks in sessions of their own.
+    fn end_as_unsupported(&mut self) {
+        self.send(&FromLab::Fatal(NOT_ATTACHED.into()));
+    }
+}
+
+impl PageServer for AttachedSession<'_> {
+    fn session(&mut self) -> (&mut Lab, &mut Answers) {
+        (self.cluster.lab_mut(), &mut self.page.answers)
+    }
+
+    fn send(&mut self, message: &FromLab) {
+        self.page.post(message);
+    }
+
+    fn workers(&self) -> Vec<WorkerReport> {
+        Vec::new()
+    }
+
+    fn checkpoints(&self) -> CheckpointReport {
+        CheckpointReport::default()
+    }
+
+    fn apply_input(&mut self, input: What) -> Result<Applied, String> {
+        if let What::Edited { edit, .. } = &input {
+            self.page.edits.remove(edit);
         }
-        ToLab::Complete { call, host, line, cursor } => {
-            FromLab::Completed { call, completion: cluster.complete_at(&host, &line, cursor) }
+        let host = input.host().map(String::from);
+        let applied = self.cluster.lab_mut().apply(input)?;
+        if let Applied::Started(_) = applied {
+            self.page.terminals.extend(host);
         }
-        ToLab::Timeline { call, question } => {
-            let answer = match frame::decode(&question) {
-                Ok(timeline::Query::History(query)) => frame::encode(&cluster.history(&query)),
-                _ => lab.ask_timeline(&question),
-            };
-            FromLab::Timeline { call, answer }
-        }
-        ToLab::Kubernetes { call, question } => {
-            FromLab::Kubernetes { call, told: lab.ask_kubernetes(&question) }
-        }
-        ToLab::TraceHash { call } => FromLab::TraceHash { call, hash: lab.trace_hash() },
-        ToLab::Workers { call } => FromLab::Workers { call, workers: Vec::new() },
-        ToLab::Checkpoints { call } => FromLab::Checkpoints { call, report: Default::default() },
-        ToLab::Drill { call, .. } => FromLab::Drill { call, reply: Err(NOT_ATTACHED.into()) },
-        ToLab::Step { call, .. } | ToLab::NamedStep { call, .. } | ToLab::Judge { call } => {
-            FromLab::Judged { call, judged: Err(NOT_ATTACHED.into()) }
-        }
-        // The page offers no seek, and runs benchmarks in sessions of their own.
-        _ => FromLab::Fatal(NOT_ATTACHED.into()),
+        Ok(applied)
+    }
+
+    fn on_start(&mut self) {
+        self.page.answers.with_frame(FromLab::Ready);
+    }
+
+    fn on_resume(&mut self) {
+        self.end_as_unsupported();
+    }
+
+    fn on_seek(&mut self, _: Box<Seek>) {
+        self.end_as_unsupported();
+    }
+
+    fn on_want_frame(&mut self, at_rest: bool) {
+        self.page.wants_frame = true;
+        self.page.at_rest = at_rest;
+    }
+
+    fn on_time_action(&mut self, call: u64, _: &Action) {
+        self.page.answers.acted(call, Err(KEEPS_WALL_TIME.into()));
+    }
+
+    fn on_complete(&mut self, call: u64, host: String, line: String, cursor: u32) {
+        let completion = self.cluster.complete_at(&host, &line, cursor);
+        self.send(&FromLab::Completed { call, completion });
+    }
+
+    fn on_key_query(&mut self, call: u64, query: &Look) {
+        self.send(&FromLab::Looked { call, looked: self.cluster.look(query).map(Box::new) });
+    }
+
+    fn on_history_query(&mut self, call: u64, query: &member::history::Query) {
+        self.send(&FromLab::Timeline { call, answer: frame::encode(&self.cluster.history(query)) });
+    }
+
+    fn on_drill_query(&mut self, call: u64, _: DrillAsk) {
+        self.send(&FromLab::Drill { call, reply: Err(NOT_ATTACHED.into()) });
+    }
+
+    fn on_begin_step(&mut self, call: u64, _: Option<String>, _: Step) {
+        self.on_evaluate_step(call);
+    }
+
+    fn on_evaluate_step(&mut self, call: u64) {
+        self.send(&FromLab::Judged { call, judged: Err(NOT_ATTACHED.into()) });
+    }
+
+    fn on_measure(&mut self, _: u64, _: LoadKind, _: u32, _: u32, _: u32) {
+        self.end_as_unsupported();
+    }
+
+    fn on_measure_barrier(&mut self, _: u64, _: u32) {
+        self.end_as_unsupported();
     }
 }

@@ -9,8 +9,7 @@ use std::time::Duration;
 use actor::MemberNews;
 use etcdmain::{EtcdFlags, Exit, Log, PurgeFailure};
 use member::{
-    DiskFile, Input, LOG_STREAM, LogEvent, LogMessage, Member, MemberConfig, Output, PROBE_STREAM,
-    TICK_US, Trace,
+    DiskFile, Effect, Input, LogEvent, LogMessage, Member, MemberConfig, Output, TICK_US, Trace,
 };
 use tokio::sync::mpsc;
 use tokio::time::{Instant, Interval, MissedTickBehavior};
@@ -212,10 +211,15 @@ impl<'a> Driver<'a> {
         let commits = started >= self.next_commit;
         self.inputs.extend(commits.then_some(Input::Commit));
         let inputs = std::mem::take(&mut self.inputs);
-        let outputs = self.member.turn(self.clock.now_us(), inputs);
-        self.failpoints.pass(&outputs);
-        for output in outputs {
-            self.carry_out(output);
+        let effects = self.member.step(self.clock.now_us(), inputs);
+        self.failpoints.pass(&effects);
+        for effect in effects {
+            match effect {
+                Effect::Output(output) => self.carry_out(output),
+                Effect::Log(event) => self.news.push(MemberNews::Log(event)),
+                Effect::ProbePeers => self.news.extend(self.peers.failures()),
+                _ => {}
+            }
         }
         if commits {
             self.next_commit =
@@ -226,10 +230,6 @@ impl<'a> Driver<'a> {
     fn carry_out(&mut self, output: Output) {
         match output {
             Output::Peer { to, bytes, label } => self.peers.send(to, bytes, &label),
-            Output::Message { call: LOG_STREAM, message } => {
-                self.news.extend(primitives::decode(&message).ok().map(MemberNews::Log));
-            }
-            Output::Message { call: PROBE_STREAM, .. } => self.news.extend(self.peers.failures()),
             Output::Message { call, message } => {
                 self.inputs.extend(self.calls.message(call, &message))
             }

@@ -1,7 +1,7 @@
 //! Applies inputs, new or replayed, and reports their output to the page and the transcript.
 
 use frame::session::{Event, REPLAYED_CALL_MIN, Recorded, What};
-use frame::{Action, After, FromLab, Kind, Step};
+use frame::{After, FromLab, Step};
 use lab::{Applied, Lab, LabEvent};
 
 use crate::conductor::{Conductor, post};
@@ -14,62 +14,8 @@ pub(crate) fn replayed_call(lab: &Lab, exec: u64) -> u64 {
 }
 
 impl Conductor {
-    /// Handles a new input from the page. Returns the exec number if it started a line.
-    pub(crate) fn input(&mut self, call: u64, what: What) -> Option<u64> {
-        if let What::Act(action) = &what {
-            self.act(call, action);
-            return None;
-        }
-        let is_line = what.command().is_some() || matches!(what, What::Upload { .. });
-        match self.apply_new(what) {
-            Ok(Applied::Started(exec)) => {
-                self.answers.exec(exec, call);
-                return Some(exec);
-            }
-            Err(text) if is_line => {
-                let (output, after) = (format!("{text}\n"), After::default());
-                self.answers.with_frame(FromLab::Done { call, code: 1, output, after });
-            }
-            // Keys for an unknown terminal are ignored.
-            Ok(Applied::Done(_)) | Err(_) => {}
-        }
-        None
-    }
-
-    fn act(&mut self, call: u64, action: &Action) {
-        if action.is_about_time() {
-            return self.time_action(Some(call), action);
-        }
-        match action {
-            Action::Wait { target } => match self.lab.world().port_by_target(target) {
-                Ok(port) => self.answers.at_health(call, Some(port)),
-                Err(text) => self.answers.acted(call, Err(text)),
-            },
-            Action::Settle => self.answers.at_health(call, None),
-            Action::Status => {
-                let status = self.lab.act(action);
-                self.answers.acted(call, status);
-            }
-            _ => {
-                let ending = match action {
-                    Action::Member { kind: Kind::Stop | Kind::Trap, member } => {
-                        self.lab.world().member_named(member).ok()
-                    }
-                    _ => None,
-                };
-                match (self.apply_new(What::Act(action.clone())), ending) {
-                    (Ok(_), Some(actor)) => self.answers.at_end(call, actor),
-                    (result, _) => self.answers.acted(call, result.map(output_of)),
-                }
-            }
-        }
-        self.dirty = true;
-        let lab = &self.lab;
-        self.answers.check_health(|port| lab.world().is_settled(port));
-    }
-
     /// Applies and records a new input. It replaces any inputs that were still to be replayed.
-    fn apply_new(&mut self, what: What) -> Result<Applied, String> {
+    pub(crate) fn apply_new(&mut self, what: What) -> Result<Applied, String> {
         if let Some(text) = what.host().and_then(|_| remote::failure()) {
             return Err(text);
         }
@@ -81,7 +27,8 @@ impl Conductor {
         self.transcript.push(entry);
         if let What::Act(_) = what {
             let call = REPLAYED_CALL_MIN + u64::from(index);
-            self.transcript.push(FromLab::Acted { call, result: Ok(output_of(applied.clone())) });
+            self.transcript
+                .push(FromLab::Acted { call, result: Ok(applied.clone().into_output()) });
         }
         self.recorded();
         (self.control.is_live, self.control.cache.input_us) = (true, Some(self.lab.now()));
@@ -108,7 +55,7 @@ impl Conductor {
                 }
             }
             (result, what) if what.command().is_some() => {
-                let acted = FromLab::Acted { call, result: result.map(output_of) };
+                let acted = FromLab::Acted { call, result: result.map(Applied::into_output) };
                 self.report(acted.clone(), acted);
             }
             _ => {}
@@ -240,12 +187,5 @@ impl Conductor {
         if matches!(self.opening, OpeningState::Runs(opening) if opening == exec) {
             self.opened();
         }
-    }
-}
-
-fn output_of(applied: Applied) -> String {
-    match applied {
-        Applied::Done(output) => output,
-        Applied::Started(_) => String::new(),
     }
 }

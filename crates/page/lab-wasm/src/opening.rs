@@ -8,6 +8,7 @@
 use frame::session::What;
 use frame::{FromLab, Opening, Speed};
 use lab::Micros;
+use lab::page_server::PageServer;
 
 use crate::conductor::Conductor;
 use crate::{hooks, remote};
@@ -61,7 +62,7 @@ impl Conductor {
         let opening = std::mem::replace(&mut self.opening, OpeningState::Over);
         let OpeningState::Waits(Opening { call, script }) = opening else { return };
         self.control.pace.set_speed(Speed::Max);
-        match self.input(call, What::Opening { script }) {
+        match self.handle_input(call, What::Opening { script }) {
             Some(exec) => self.opening = OpeningState::Runs(exec),
             None => self.opened(),
         }

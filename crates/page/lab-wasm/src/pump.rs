@@ -2,10 +2,15 @@
 //! slices of wall time.
 
 use cluster::{Answer, Ask};
-use frame::session::{CheckpointReport, What};
-use frame::{Action, Completion, FromLab, Looked, Measurement, Speed, ToLab};
+use frame::session::{CheckpointReport, Seek, What};
+use frame::{
+    Action, Completion, DrillAsk, FromLab, LoadKind, Look, Looked, Measurement, Speed, Step, ToLab,
+    WorkerReport,
+};
+use lab::answers::Answers;
+use lab::page_server::PageServer;
 use lab::stepping::STEP_US_MAX;
-use lab::{Load, Micros};
+use lab::{Applied, Lab, Load, Micros};
 
 use crate::conductor::{Conductor, Wanted, post};
 use crate::opening::OpeningState;
@@ -99,7 +104,7 @@ impl Conductor {
         }
         self.open();
         while let Some(message) = self.next_message() {
-            self.handle(message);
+            self.handle_message(message);
             if !self.is_idle() || self.is_seeking() || self.is_at_step_start {
                 return true;
             }
@@ -271,74 +276,6 @@ impl Conductor {
         hooks::later(due_ms.clamp(1.0, most_ms));
     }
 
-    fn handle(&mut self, message: ToLab) {
-        match message {
-            ToLab::Start { .. } | ToLab::Resume { .. } | ToLab::CancelSeek => {}
-            ToLab::Seek(seek) => self.seek(seek),
-            ToLab::Input { call, what } => _ = self.input(call, what),
-            ToLab::Act { call, action } => _ = self.input(call, What::Act(action)),
-            ToLab::Exec { call, host, line } => _ = self.input(call, What::Exec { host, line }),
-            ToLab::Interrupt { host } => _ = self.input(0, What::Interrupt { host }),
-            ToLab::EndOfInput { host } => _ = self.input(0, What::EndOfInput { host }),
-            ToLab::Edited { host, edit, text } => {
-                self.input(0, What::Edited { host, edit, text });
-            }
-            ToLab::Editor { host, edit, request } => {
-                self.input(0, What::Editor { host, edit, request });
-            }
-            ToLab::WantFrame { at_rest } => {
-                (self.control.want_frame, self.control.at_rest) = (true, at_rest)
-            }
-            ToLab::TraceHash { call } => {
-                post(&FromLab::TraceHash { call, hash: self.lab.trace_hash() });
-            }
-            ToLab::Measure { call, load, warm_ms, wall_ms, in_flight } => {
-                let endpoints = self.lab.endpoints();
-                self.lab.add_load(Load::of(load, endpoints, in_flight.clamp(1, 10_000)));
-                self.measure(call, warm_ms, wall_ms, in_flight);
-            }
-            ToLab::MeasureBarrier { call, rounds } => {
-                self.barrier =
-                    Some(Barrier { call, rounds, left: rounds, started_ms: hooks::now_ms() });
-            }
-            ToLab::Workers { call } => {
-                post(&FromLab::Workers { call, workers: self.worker_reports() });
-            }
-            ToLab::Complete { call, host, line, cursor } => {
-                self.complete(call, host, line, cursor, None);
-            }
-            ToLab::Look { call, look } => self.ask_look(&look, Wanted::Look { call }),
-            ToLab::Drill { call, ask } => {
-                let reply = match self.lab.client().ask(Ask::Drill(ask)) {
-                    Answer::Drill(reply) => reply,
-                    _ => Err("the console has no drills".into()),
-                };
-                post(&FromLab::Drill { call, reply });
-            }
-            ToLab::Step { call, step } => self.begin_step(Some(call), *step),
-            ToLab::NamedStep { call, id, step } => {
-                self.input(0, What::StepBegins { id });
-                self.begin_step(Some(call), *step);
-            }
-            ToLab::Judge { call } => self.judge(Some(call)),
-            ToLab::Timeline { call, question } => {
-                if let Ok(timeline::Query::History(query)) = frame::decode(&question) {
-                    return self.ask_history(call, &query);
-                }
-                post(&FromLab::Timeline { call, answer: self.lab.ask_timeline(&question) });
-            }
-            ToLab::Checkpoints { call } => {
-                let count = self.control.cache.index.count() as u32;
-                let report = CheckpointReport { count, bytes: hooks::checkpoint_bytes() as u64 };
-                post(&FromLab::Checkpoints { call, report });
-            }
-            ToLab::Kubernetes { call, question } => {
-                let told = self.lab.ask_kubernetes(&question);
-                post(&FromLab::Kubernetes { call, told });
-            }
-        }
-    }
-
     /// Requests the state that the step's goals need. They are checked when it arrives.
     pub(crate) fn judge(&mut self, call: Option<u64>) {
         match (self.lab.step_look().cloned(), call) {
@@ -481,5 +418,95 @@ impl Conductor {
         };
         post(&FromLab::Measured { call: measuring.call, result });
         self.control.pace.set_speed(frame::Speed::default());
+    }
+}
+
+impl PageServer for Conductor {
+    fn session(&mut self) -> (&mut Lab, &mut Answers) {
+        (&mut self.lab, &mut self.answers)
+    }
+
+    fn send(&mut self, message: &FromLab) {
+        post(message);
+    }
+
+    fn workers(&self) -> Vec<WorkerReport> {
+        self.worker_reports()
+    }
+
+    fn checkpoints(&self) -> CheckpointReport {
+        let count = self.control.cache.index.count() as u32;
+        CheckpointReport { count, bytes: hooks::checkpoint_bytes() as u64 }
+    }
+
+    fn apply_input(&mut self, input: What) -> Result<Applied, String> {
+        self.dirty |= matches!(input, What::Act(_));
+        self.apply_new(input)
+    }
+
+    // The first of these two messages has created the conductor.
+    fn on_start(&mut self) {}
+
+    fn on_resume(&mut self) {}
+
+    fn on_seek(&mut self, seek: Box<Seek>) {
+        self.seek(seek);
+    }
+
+    fn on_want_frame(&mut self, at_rest: bool) {
+        self.control.want_frame = true;
+        self.control.at_rest = at_rest;
+    }
+
+    fn on_time_action(&mut self, call: u64, action: &Action) {
+        self.time_action(Some(call), action);
+    }
+
+    fn on_complete(&mut self, call: u64, host: String, line: String, cursor: u32) {
+        self.complete(call, host, line, cursor, None);
+    }
+
+    fn on_key_query(&mut self, call: u64, query: &Look) {
+        self.ask_look(query, Wanted::Look { call });
+    }
+
+    fn on_history_query(&mut self, call: u64, query: &mvcc_report::Query) {
+        self.ask_history(call, query);
+    }
+
+    fn on_drill_query(&mut self, call: u64, query: DrillAsk) {
+        let reply = match self.lab.client().ask(Ask::Drill(query)) {
+            Answer::Drill(reply) => reply,
+            _ => Err("the console has no drills".into()),
+        };
+        post(&FromLab::Drill { call, reply });
+    }
+
+    fn on_begin_step(&mut self, call: u64, id: Option<String>, step: Step) {
+        if let Some(id) = id {
+            self.handle_input(0, What::StepBegins { id });
+        }
+        self.begin_step(Some(call), step);
+    }
+
+    fn on_evaluate_step(&mut self, call: u64) {
+        self.judge(Some(call));
+    }
+
+    fn on_measure(
+        &mut self,
+        call: u64,
+        load: LoadKind,
+        warm_ms: u32,
+        wall_ms: u32,
+        in_flight: u32,
+    ) {
+        let endpoints = self.lab.endpoints();
+        self.lab.add_load(Load::of(load, endpoints, in_flight.clamp(1, 10_000)));
+        self.measure(call, warm_ms, wall_ms, in_flight);
+    }
+
+    fn on_measure_barrier(&mut self, call: u64, rounds: u32) {
+        self.barrier = Some(Barrier { call, rounds, left: rounds, started_ms: hooks::now_ms() });
     }
 }

@@ -5,26 +5,35 @@ use member::{Input, MemberConfig, TICK_US, Trace};
 use proto::Profile;
 use session_input::{Action, Kind};
 
+use crate::LabErrorKind::{
+    InvalidPartition, NoLeader, StartFailed, UnknownMember, UnknownRelease, UnsupportedAction,
+    WrongProcessState,
+};
 use crate::events::role_text;
 use crate::outside::Outside;
 use crate::queue::Event;
 use crate::slot::Process;
 use crate::tamper::Planted;
 use crate::world::{Notice, Wait};
-use crate::{ActorId, HostInput, MemberEnd, Micros, World};
+use crate::{ActorId, HostInput, LabError, MemberEnd, Micros, World};
 
 impl World {
     /// Runs an action now. Returns the output of the `lab` command, or its one-line error.
-    pub fn act(&mut self, action: &Action) -> Result<String, String> {
+    pub fn try_act(&mut self, action: &Action) -> Result<String, LabError> {
         self.act_at(self.now(), action)
     }
 
+    /// [`World::try_act`] with the error as text.
+    pub fn act(&mut self, action: &Action) -> Result<String, String> {
+        self.try_act(action).map_err(|error| error.message)
+    }
+
     /// Runs an action that is due at `time`. No later event has been processed yet.
-    pub(crate) fn act_at(&mut self, time: Micros, action: &Action) -> Result<String, String> {
+    pub(crate) fn act_at(&mut self, time: Micros, action: &Action) -> Result<String, LabError> {
         self.catch_up();
         match action {
             Action::Member { kind, member } => {
-                let actor = self.member_named(member)?;
+                let actor = self.find_member(member)?;
                 self.member_act(time, actor, *kind)?;
             }
             Action::Cut { groups } if self.outside.is_some() => {
@@ -42,16 +51,19 @@ impl World {
                 self.log_remaining_firewalls(time);
             }
             Action::Disk { member, fault } => {
-                let actor = self.member_named(member)?;
+                let actor = self.find_member(member)?;
                 self.disk_fault(time, actor, *fault)?;
             }
-            Action::Corrupt { member } => self.corrupt(time, self.member_named(member)?)?,
+            Action::Corrupt { member } => self.corrupt(time, self.find_member(member)?)?,
             Action::Upgrade { member, release } => self.upgrade(time, member, release)?,
             Action::Clock { machine, by_s } => self.move_clock(time, machine, *by_s)?,
             Action::Lose { machine } => self.lose_machine(time, machine)?,
             Action::Reseed { seed } => self.reseed(time, *seed),
             Action::Status => return Ok(self.status_text()),
-            other => return Err(format!("'{}' is not about the cluster", other.as_command())),
+            other => {
+                return Err(UnsupportedAction
+                    .error(format!("'{}' is not about the cluster", other.as_command())));
+            }
         }
         self.record_partition(time);
         self.record_changes(time);
@@ -73,11 +85,17 @@ impl World {
 
     /// Index of the member with this name. `leader` names the current leader.
     pub fn member_named(&self, name: &str) -> Result<u16, String> {
+        self.find_member(name).map_err(|error| error.message)
+    }
+
+    pub(crate) fn find_member(&self, name: &str) -> Result<u16, LabError> {
         let found = self.members.iter().position(|slot| slot.name == name);
         match found {
             Some(at) => Ok(at as u16),
-            None if name == "leader" => self.leader().ok_or_else(|| "no leader now".into()),
-            None => Err(format!("no member named '{name}'")),
+            None if name == "leader" => {
+                self.leader().ok_or_else(|| NoLeader.error("no leader now"))
+            }
+            None => Err(UnknownMember.error(format!("no member named '{name}'"))),
         }
     }
 
@@ -136,31 +154,39 @@ impl World {
         self.queue.push(at, Some(ActorId::Host(host)), Event::Host(reply));
     }
 
-    fn member_act(&mut self, time: Micros, actor: u16, kind: Kind) -> Result<(), String> {
+    fn member_act(&mut self, time: Micros, actor: u16, kind: Kind) -> Result<(), LabError> {
         let slot = &self.members[usize::from(actor)];
         let name = slot.name.clone();
         let process = slot.process;
         match (kind, process) {
-            (Kind::Start, _) if slot.disk_is_lost => return Err(format!("{name} has no disk")),
+            (Kind::Start, _) if slot.disk_is_lost => {
+                return Err(StartFailed.error(format!("{name} has no disk")));
+            }
             (Kind::Start, Process::Stopped | Process::Crashed) if self.has_network() => {
                 let machine = &self.hosts[usize::from(slot.machine)].name;
-                return Err(format!(
+                return Err(UnsupportedAction.error(format!(
                     "{name} is a program of {machine}: start it there, as by 'ssh {machine} systemctl start etcd'"
-                ));
+                )));
             }
             (Kind::Start, Process::Stopped | Process::Crashed) => {
                 self.check_ports(actor)?;
-                self.ask_peers(time, actor)?;
+                self.ask_peers(time, actor).map_err(|message| StartFailed.error(message))?;
                 self.start(time, actor);
             }
-            (Kind::Start, _) => return Err(format!("{name} is running already")),
+            (Kind::Start, _) => {
+                return Err(WrongProcessState.error(format!("{name} is running already")));
+            }
             (Kind::Wipe, Process::Stopped | Process::Crashed) => {
                 self.members[usize::from(actor)].disk.wipe();
                 self.log.act(time, &name, "its data directory was deleted");
             }
-            (Kind::Wipe, _) => return Err(format!("{name} is running: stop or kill it first")),
+            (Kind::Wipe, _) => {
+                return Err(
+                    WrongProcessState.error(format!("{name} is running: stop or kill it first"))
+                );
+            }
             (_, Process::Stopped | Process::Crashed) => {
-                return Err(format!("{name} is not running"));
+                return Err(WrongProcessState.error(format!("{name} is not running")));
             }
             (Kind::Kill, _) => self.end(time, actor, MemberEnd::Killed),
             (Kind::Pause, Process::Running) => {
@@ -169,9 +195,13 @@ impl World {
                 self.record_state(time, actor);
                 self.notify_paused(time, actor, true);
             }
-            (Kind::Pause, _) => return Err(format!("{name} is paused already")),
+            (Kind::Pause, _) => {
+                return Err(WrongProcessState.error(format!("{name} is paused already")));
+            }
             (Kind::Resume, Process::Paused) => self.resume(time, actor),
-            (Kind::Resume, _) => return Err(format!("{name} is not paused")),
+            (Kind::Resume, _) => {
+                return Err(WrongProcessState.error(format!("{name} is not paused")));
+            }
             (Kind::Stop, _) => self.signal(time, actor, Input::Stop, "told to stop (SIGTERM)"),
             (Kind::Trap, _) => self.signal(time, actor, Input::Trap, "told to trap"),
         }
@@ -179,12 +209,13 @@ impl World {
     }
 
     /// Fails if a port that the member needs is already in use.
-    fn check_ports(&self, actor: u16) -> Result<(), String> {
+    fn check_ports(&self, actor: u16) -> Result<(), LabError> {
         let slot = &self.members[usize::from(actor)];
         for socket in slot.listens.peers.iter().chain(&slot.listens.clients) {
             if self.is_taken(slot.machine, *socket) {
                 let port = socket.port;
-                return Err(format!("listen tcp 127.0.0.1:{port}: bind: address already in use"));
+                return Err(StartFailed
+                    .error(format!("listen tcp 127.0.0.1:{port}: bind: address already in use")));
             }
         }
         Ok(())
@@ -243,15 +274,18 @@ impl World {
     }
 
     /// Replaces the etcd binary and keeps the data directory.
-    fn upgrade(&mut self, time: Micros, member: &str, release: &str) -> Result<(), String> {
-        let actor = usize::from(self.member_named(member)?);
-        let profile = Profile::parse(release)
-            .ok_or_else(|| format!("no release '{release}'; there are {}", Profile::names()))?;
+    fn upgrade(&mut self, time: Micros, member: &str, release: &str) -> Result<(), LabError> {
+        let actor = usize::from(self.find_member(member)?);
+        let profile = Profile::parse(release).ok_or_else(|| {
+            UnknownRelease.error(format!("no release '{release}'; there are {}", Profile::names()))
+        })?;
         if self.members[actor].process.is_alive() {
-            return Err(format!("{member} is running: stop it first"));
+            return Err(WrongProcessState.error(format!("{member} is running: stop it first")));
         }
         if self.has_network() {
-            return Err(format!("{member} runs its machine's etcd: install another release there"));
+            return Err(UnsupportedAction.error(format!(
+                "{member} runs its machine's etcd: install another release there"
+            )));
         }
         let slot = &mut self.members[actor];
         (slot.config.profile, slot.config.release) = (profile, None);
@@ -343,12 +377,12 @@ impl World {
         }
     }
 
-    pub(crate) fn cut(&mut self, time: Micros, groups: &[Vec<String>]) -> Result<(), String> {
+    pub(crate) fn cut(&mut self, time: Micros, groups: &[Vec<String>]) -> Result<(), LabError> {
         let sides: Vec<Vec<ActorId>> =
             groups.iter().map(|group| self.actors_named(group)).collect::<Result<_, _>>()?;
         let all: Vec<ActorId> = sides.iter().flatten().copied().collect();
         if (1..all.len()).any(|at| all[..at].contains(&all[at])) {
-            return Err("a member is on both sides of the partition".into());
+            return Err(InvalidPartition.error("a member is on both sides of the partition"));
         }
         for (at, side) in sides.iter().enumerate() {
             for other in sides.iter().skip(at + 1) {
@@ -361,13 +395,20 @@ impl World {
         Ok(())
     }
 
-    fn cut_one_way(&mut self, time: Micros, from: &[String], to: &[String]) -> Result<(), String> {
+    fn cut_one_way(
+        &mut self,
+        time: Micros,
+        from: &[String],
+        to: &[String],
+    ) -> Result<(), LabError> {
         if from.iter().chain(to).any(|name| self.outside_client_named(name).is_some()) {
-            return Err("a client's connection is cut in both directions; use '|'".into());
+            return Err(
+                InvalidPartition.error("a client's connection is cut in both directions; use '|'")
+            );
         }
         let (sources, targets) = (self.actors_named(from)?, self.actors_named(to)?);
         if sources.iter().any(|source| targets.contains(source)) {
-            return Err("a member is on both sides of the partition".into());
+            return Err(InvalidPartition.error("a member is on both sides of the partition"));
         }
         self.set_cut(&sources, &targets);
         self.log.act(time, "lab", &format!("cut {} > {}", from.join(","), to.join(",")));
@@ -376,17 +417,17 @@ impl World {
 
     /// Resolves names to network endpoints. If machines have separate addresses, a name (even a
     /// member's) selects everything that runs on that machine. Otherwise it selects one member.
-    fn actors_named(&self, names: &[String]) -> Result<Vec<ActorId>, String> {
+    fn actors_named(&self, names: &[String]) -> Result<Vec<ActorId>, LabError> {
         let mut found = Vec::new();
         for name in names {
             if !self.has_network() {
-                found.push(ActorId::Member(self.member_named(name)?));
+                found.push(ActorId::Member(self.find_member(name)?));
                 continue;
             }
             let host = self.hosts.iter().position(|host| host.name == *name).map(|at| at as u16);
             let machine = match host {
                 Some(host) => host,
-                None => self.members[usize::from(self.member_named(name)?)].machine,
+                None => self.members[usize::from(self.find_member(name)?)].machine,
             };
             found.push(ActorId::Host(machine));
             let there = (0..).zip(&self.members).filter(|(_, slot)| slot.machine == machine);

@@ -8,12 +8,13 @@ use member::chance::{Purpose, draw_range};
 use member::{DiskOp, Input, Output, PlantedBug};
 use session_input::{Action, DiskFault, Kind};
 
+use crate::LabErrorKind::InvalidDiskFault;
 use crate::MemberEnd;
 use crate::disk::{Crash, Tear};
 use crate::queue::Event;
 use crate::slot::MemberSlot;
 use crate::tamper::Planted;
-use crate::{ActorId, Micros, World};
+use crate::{ActorId, LabError, Micros, World};
 
 const FULL_DISK_NOT_NOTICED: Planted = Planted::Member(PlantedBug::FullDiskNotNoticed);
 
@@ -61,7 +62,7 @@ impl World {
         time: Micros,
         actor: u16,
         fault: DiskFault,
-    ) -> Result<(), String> {
+    ) -> Result<(), LabError> {
         let seed = self.options.seed;
         let lookahead_us = self.lookahead_us();
         let slot = &mut self.members[usize::from(actor)];
@@ -75,7 +76,9 @@ impl World {
                 format!("its disk has room for {room_bytes} more bytes")
             }
             DiskFault::Rot { .. } if slot.disk.durable_bits() == 0 => {
-                return Err(format!("{}'s data directory is empty", slot.name));
+                return Err(
+                    InvalidDiskFault.error(format!("{}'s data directory is empty", slot.name))
+                );
             }
             // A running process has already read its files, so the corruption shows at the next
             // start.
@@ -86,7 +89,10 @@ impl World {
                     draw_range(seed, Purpose::DiskRot, u64::from(actor), number, 0, bits)
                 };
                 let bit = bit.unwrap_or_else(drawn);
-                let path = slot.disk.rot(bit).ok_or("there is no such bit on its disk")?;
+                let path = slot
+                    .disk
+                    .rot(bit)
+                    .ok_or_else(|| InvalidDiskFault.error("there is no such bit on its disk"))?;
                 self.disk_tally.rotten += 1;
                 format!("bit {bit} of its disk was flipped, in {path}")
             }
@@ -104,18 +110,20 @@ impl World {
 
     /// Damages the newest value in a member's database. The file stays valid, so only etcd's
     /// corruption checks or a comparison of hashes find it.
-    pub(crate) fn corrupt(&mut self, time: Micros, actor: u16) -> Result<(), String> {
+    pub(crate) fn corrupt(&mut self, time: Micros, actor: u16) -> Result<(), LabError> {
         let text = "the newest value in its database is corrupted";
         let slot = &mut self.members[usize::from(actor)];
         let (name, is_alive) = (slot.name.clone(), slot.process.is_alive());
-        let no_values = || format!("{name} has no values in its database: put a key first");
+        let no_values = || {
+            InvalidDiskFault.error(format!("{name} has no values in its database: put a key first"))
+        };
         if is_alive && slot.revision < 2 {
             return Err(no_values());
         } else if is_alive {
             self.signal(time, actor, Input::Corrupt, text);
         } else {
             let write = member::corrupt(&slot.disk.contents()).ok_or_else(no_values)?;
-            slot.disk.issue(0, vec![write])?;
+            slot.disk.issue(0, vec![write]).map_err(|message| InvalidDiskFault.error(message))?;
             slot.disk.finish();
             self.log.act(time, &name, text);
         }

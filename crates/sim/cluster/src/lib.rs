@@ -8,6 +8,7 @@ mod data_dir_report;
 mod data_dirs;
 mod disk;
 mod disk_faults;
+mod error;
 mod events;
 mod firewall;
 mod flights;
@@ -44,6 +45,7 @@ pub use actor::{
 pub use checkers::{Judged, Tally};
 pub use data_dir_report::{DATABASE, count_keys};
 pub use disk_faults::DiskTally;
+pub use error::{LabError, LabErrorKind};
 pub use executor;
 pub use in_process::{run_host, run_member};
 pub use network::{LATENCY_US_MIN, NetworkOptions};

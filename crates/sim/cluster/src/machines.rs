@@ -2,18 +2,19 @@
 
 use member::Input;
 
+use crate::LabErrorKind::{UnknownHost, UnsupportedAction};
 use crate::MemberEnd;
 use crate::checkers::Observation;
 use crate::queue::Event;
-use crate::{ActorId, HostInput, Micros, World};
+use crate::{ActorId, HostInput, LabError, Micros, World};
 
 impl World {
     /// The machine with that name.
-    fn machine_named(&self, name: &str) -> Result<u16, String> {
+    fn machine_named(&self, name: &str) -> Result<u16, LabError> {
         let found = self.hosts.iter().position(|host| host.name == name);
         found.map(|at| at as u16).ok_or_else(|| {
             let names: Vec<&str> = self.hosts.iter().map(|host| host.name.as_str()).collect();
-            format!("no machine named '{name}'; there are {}", names.join(", "))
+            UnknownHost.error(format!("no machine named '{name}'; there are {}", names.join(", ")))
         })
     }
 
@@ -22,7 +23,7 @@ impl World {
         time: Micros,
         machine: &str,
         by_s: i64,
-    ) -> Result<(), String> {
+    ) -> Result<(), LabError> {
         let host = self.machine_named(machine)?;
         let input = HostInput::Clock { by_us: by_s.saturating_mul(1_000_000) };
         self.queue.push(time, Some(ActorId::Host(host)), Event::Host(input));
@@ -49,12 +50,12 @@ impl World {
 
     /// Destroys a machine: its members and disks are lost, its connections break, and an empty
     /// machine replaces it.
-    pub(crate) fn lose_machine(&mut self, time: Micros, name: &str) -> Result<(), String> {
+    pub(crate) fn lose_machine(&mut self, time: Micros, name: &str) -> Result<(), LabError> {
         let host = self.machine_named(name)?;
         if self.hosts[usize::from(host)].address.is_none() {
-            return Err(format!(
+            return Err(UnsupportedAction.error(format!(
                 "{name} is the only machine here; 'lab wipe' erases a member's disk"
-            ));
+            )));
         }
         let there = (0..).zip(&self.members).filter(|(_, slot)| slot.machine == host);
         let there: Vec<u16> = there.map(|(at, _)| at).collect();

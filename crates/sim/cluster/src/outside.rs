@@ -11,9 +11,10 @@ use std::collections::BTreeSet;
 use member::Input;
 use world_view::LinkView;
 
+use crate::LabErrorKind::{InvalidPartition, UnknownMember};
 use crate::messages::{Question, Sent};
 use crate::slot::MemberSlot;
-use crate::{ActorId, HostInput, Micros, World};
+use crate::{ActorId, HostInput, LabError, Micros, World};
 
 /// In a partition, the name for all outside clients.
 pub const ALL_CLIENTS: &str = "clients";
@@ -157,7 +158,7 @@ impl World {
         &mut self,
         time: Micros,
         groups: &[Vec<String>],
-    ) -> Result<(), String> {
+    ) -> Result<(), LabError> {
         let (mut clients, mut members) = (Vec::new(), Vec::new());
         let mut member_groups = vec![Vec::new(); groups.len()];
         for (side, group) in groups.iter().enumerate() {
@@ -166,16 +167,18 @@ impl World {
                     clients.push((side, client));
                     continue;
                 }
-                let member = self.member_named(name).map_err(|error| match name.as_str() {
+                let member = self.find_member(name).map_err(|error| match name.as_str() {
                     "leader" => error,
-                    _ => format!("no member or client named '{name}'; see 'lab status'"),
+                    _ => UnknownMember
+                        .error(format!("no member or client named '{name}'; see 'lab status'")),
                 })?;
                 members.push((side, member));
                 member_groups[side].push(name.clone());
             }
         }
         if members.is_empty() {
-            return Err(format!("a partition needs a member, as in '{ALL_CLIENTS}|m1'"));
+            return Err(InvalidPartition
+                .error(format!("a partition needs a member, as in '{ALL_CLIENTS}|m1'")));
         }
         member_groups.retain(|group| !group.is_empty());
         if member_groups.len() > 1 {

@@ -32,6 +32,7 @@ use protobuf::Message as _;
 use raft::eraftpb::{EntryType, Message, MessageType};
 
 use crate::conf_change::{Change, Kind};
+use crate::effect::FatalKind;
 use crate::log::Id;
 use crate::outbox::Outbox;
 use crate::{LogMessage, MemberConfig, PlantedBug};
@@ -204,7 +205,9 @@ impl Consensus {
             }
             match message.write_to_bytes() {
                 Ok(bytes) => out.peer(message.to, bytes.into(), message::label(&message)),
-                Err(error) => out.fail(format!("message does not encode: {error}")),
+                Err(error) => {
+                    out.fail(FatalKind::PeerMessage, format!("message does not encode: {error}"))
+                }
             }
         }
     }

@@ -13,6 +13,7 @@ use super::report::digest;
 use super::snapshot::Received;
 use super::{Consensus, is_conf_change};
 use crate::PlantedBug;
+use crate::effect::FatalKind;
 use crate::io::{DiskOp, Trace};
 use crate::outbox::Outbox;
 
@@ -64,7 +65,7 @@ impl Consensus {
         if let Some(snapshot) = ready.snapshot {
             match self.receive_snapshot(&snapshot, out) {
                 Ok(received) => self.batch.snapshot = Some(received),
-                Err(reason) => out.fail(reason),
+                Err(reason) => out.fail(FatalKind::Snapshot, reason),
             }
             let (index, term) = (snapshot.get_metadata().index, snapshot.get_metadata().term);
             out.trace(Trace::Snapshot { index, term });

@@ -8,6 +8,7 @@ use proto::Profile;
 use super::Running;
 use crate::conf_change::{Change, Kind};
 use crate::consensus::{self, Committed, Entry, Received};
+use crate::effect::FatalKind;
 use crate::io::{AppliedEntry, Trace};
 use crate::services::{Applied, is_over_quota};
 use crate::state::{self, attributes_id};
@@ -74,7 +75,7 @@ impl Running {
             self.state.advance_to(entry.index);
             let applied = match self.apply_entry(now, &entry) {
                 Ok(applied) => applied,
-                Err(reason) => return self.out.fail(reason),
+                Err(reason) => return self.out.fail(FatalKind::Apply, reason),
             };
             if self.config.tells_entries && entry.index >= first_index {
                 told.push(applied);
@@ -102,7 +103,7 @@ impl Running {
                 self.trace_membership();
             }
             Ok(None) => {}
-            Err(reason) => return self.out.fail(reason),
+            Err(reason) => return self.out.fail(FatalKind::IncompatibleVersion, reason),
         }
         self.consensus.applied_to(last);
         let revision = self.state.store().rev();
@@ -216,10 +217,10 @@ impl Running {
         let Received { index, agreed, db } = snapshot;
         let applied = self.state.applied();
         if let Err(reason) = self.state.install(&self.config, *index, (agreed, db)) {
-            return self.out.fail(reason);
+            return self.out.fail(FatalKind::Snapshot, reason);
         }
         if let Err(reason) = self.check_version() {
-            return self.out.fail(reason);
+            return self.out.fail(FatalKind::IncompatibleVersion, reason);
         }
         self.consensus.installed(*index, &mut self.out);
         self.out.log(LogMessage::SnapshotApplied, &[&applied, index]);
@@ -248,7 +249,7 @@ impl Running {
             self.consensus.save_snapshot(applied, agreed, db, &mut self.out)
         });
         if let Err(reason) = saved {
-            self.out.fail(reason);
+            self.out.fail(FatalKind::Snapshot, reason);
         }
     }
 
@@ -261,7 +262,7 @@ impl Running {
                 self.consensus.offer_snapshot(applied, agreed, db)
             });
             if let Err(reason) = offered {
-                self.out.fail(reason);
+                self.out.fail(FatalKind::Snapshot, reason);
             }
         }
         self.consensus.check_snapshot_transfers(now);

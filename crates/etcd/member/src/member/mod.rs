@@ -23,6 +23,7 @@ use crate::DiskFile;
 use crate::consensus::{Consensus, RecoveredLog};
 use crate::counters::Counters;
 use crate::data_dir::{DataDir, Owner};
+use crate::effect::{Effect, FatalError, FatalKind};
 use crate::io::{Input, Output, PeerLabel, Trace};
 use crate::log::Id;
 use crate::outbox::Outbox;
@@ -38,6 +39,7 @@ use crate::{LogMessage, MemberConfig, MemberStatus, Micros, limits};
 pub struct Member {
     running: Option<Box<Running>>,
     last_status: MemberStatus,
+    fatal_error: Option<FatalError>,
     token_provider: Option<Arc<dyn TokenProvider>>,
 }
 
@@ -53,7 +55,7 @@ impl Member {
 
     /// Handles everything that is due at `now`, in order. After [`Output::Exited`] or
     /// [`Output::Fatal`] it does nothing until it is started again.
-    pub fn turn(&mut self, now: Micros, inputs: Vec<Input>) -> Vec<Output> {
+    pub fn step(&mut self, now: Micros, inputs: Vec<Input>) -> Vec<Effect> {
         let mut out = Vec::new();
         for input in inputs {
             match (input, &mut self.running) {
@@ -61,9 +63,13 @@ impl Member {
                     Ok((mut running, outputs)) => {
                         running.clients.token_provider = self.token_provider.clone();
                         self.running = Some(Box::new(running));
-                        out.extend(outputs);
+                        self.fatal_error = None;
+                        out.extend(outputs.into_iter().map(Effect::Output));
                     }
-                    Err(reason) => out.push(Output::Fatal { reason }),
+                    Err(error) => {
+                        out.push(Effect::Output(Output::Fatal { reason: error.to_string() }));
+                        self.fatal_error = Some(error);
+                    }
                 },
                 (input, Some(running)) => running.take(now, input),
                 (_, None) => {}
@@ -78,10 +84,17 @@ impl Member {
         running.out.empty_into(&mut out);
         if let Some(end) = ended {
             self.last_status = running.status();
-            out.push(end);
+            self.fatal_error =
+                running.out.take_fatal().filter(|_| matches!(end, Output::Fatal { .. }));
+            out.push(Effect::Output(end));
             self.running = None;
         }
         out
+    }
+
+    /// The cause of the latest [`Output::Fatal`], until the member starts again.
+    pub fn fatal_error(&self) -> Option<&FatalError> {
+        self.fatal_error.as_ref()
     }
 
     /// The current status; after the process has exited, the last one.
@@ -153,21 +166,24 @@ impl Running {
         config: MemberConfig,
         disk: &[DiskFile],
         now: Micros,
-    ) -> Result<(Running, Vec<Output>), String> {
+    ) -> Result<(Running, Vec<Output>), FatalError> {
+        let recovery_error = |message| FatalKind::Recovery.error(message);
+        let config_error = |message| FatalKind::InvalidConfig.error(message);
         let dir = DataDir::new(disk);
-        let mut found = RecoveredLog::read(&config, &dir)?;
+        let mut found = RecoveredLog::read(&config, &dir).map_err(recovery_error)?;
         if config.profile >= Profile::V3_7 && found.recorded_snapshot > found.snapshot().0 {
-            State::check_backend(&dir, found.recorded_snapshot)?;
+            State::check_backend(&dir, found.recorded_snapshot).map_err(recovery_error)?;
         }
-        let (state, db) = State::recover(&config, &dir, found.snapshot())?;
-        let services = Services::new(&config, now)?;
+        let (state, db) =
+            State::recover(&config, &dir, found.snapshot()).map_err(recovery_error)?;
+        let services = Services::new(&config, now).map_err(config_error)?;
         let mut outputs = vec![Output::Trace(found.started())];
         let ops: Vec<_> = db.into_iter().chain(std::mem::take(&mut found.disk_ops)).collect();
         if !ops.is_empty() {
             outputs.push(Output::Disk { op: 0, ops });
         }
         let (owner, replayed_to) = (found.owner, found.commit());
-        let consensus = Consensus::new(&config, found)?;
+        let consensus = Consensus::new(&config, found).map_err(config_error)?;
         let standing = consensus.standing();
         let mut running = Running {
             traced: (primitives::Role::Follower, 0, 0),
@@ -194,7 +210,7 @@ impl Running {
             owner,
             config,
         };
-        running.check_version()?;
+        running.check_version().map_err(|message| FatalKind::IncompatibleVersion.error(message))?;
         running.log_start(dir.has_log());
         if running.state.applied() > 0 {
             running.trace_membership();
@@ -293,7 +309,10 @@ impl Running {
                 self.disk_done(now, op);
             }
             Input::DiskFailed { reason } => {
-                self.out.fail(format!("failed to save Raft hard state and entries: {reason}"));
+                self.out.fail(
+                    FatalKind::Disk,
+                    format!("failed to save Raft hard state and entries: {reason}"),
+                );
             }
             Input::Clock { epoch_us } => self.config.epoch_us = epoch_us,
             Input::Commit => self.commit_requested = true,
@@ -392,7 +411,7 @@ impl Running {
             && !self.services.corruption.holds_raft()
             && let Err(reason) = self.consensus.receive(bytes, |data| state::decode(data).is_ok())
         {
-            self.out.fail(reason);
+            self.out.fail(FatalKind::PeerMessage, reason);
         }
     }
 
@@ -481,8 +500,8 @@ impl Running {
         if self.out.ticks() > 0 && (commit_requested || self.state.is_commit_due(&self.config)) {
             self.write_backend();
         }
-        if let Some(reason) = self.out.take_fatal() {
-            return Some(Output::Fatal { reason });
+        if let Some(error) = self.out.fatal_error() {
+            return Some(Output::Fatal { reason: error.to_string() });
         }
         if self.removed_stop_us.is_some_and(|until| now >= until) {
             return Some(Output::Removed);

@@ -14,6 +14,7 @@ use proto::etcdserverpb::{AlarmRequest, AlarmType, InternalRaftRequest};
 
 use super::context::ServiceContext;
 use super::proposals::Waiter;
+use crate::effect::FatalKind;
 use crate::log::{Duration, Id};
 use crate::peer_message::{PeerHash, PeerMessage};
 use crate::{LogMessage, Micros};
@@ -180,9 +181,10 @@ impl Round {
 
     fn initial(&self, ctx: &mut ServiceContext<'_>) {
         match self.mismatch(ctx, LogMessage::InitialCheckMismatch) {
-            Some(_) => {
-                ctx.out.fail(format!("{:x} found data inconsistency with peers", ctx.member_id))
-            }
+            Some(_) => ctx.out.fail(
+                FatalKind::Corruption,
+                format!("{:x} found data inconsistency with peers", ctx.member_id),
+            ),
             None => ctx.out.log(LogMessage::InitialCheckPassed, &[]),
         }
     }

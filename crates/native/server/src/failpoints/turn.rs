@@ -1,7 +1,7 @@
 //! The failpoints between a member's turn and its effects. The member is pure, so a crash anywhere
 //! in a turn is the same as a crash before the turn's first output is carried out.
 
-use member::{DiskOp, LOG_STREAM, LogEvent, LogMessage, Output, Trace};
+use member::{DiskOp, Effect, LogMessage, Output, Trace};
 use primitives::{MessageKind, Role};
 
 use super::{Point, is_enabled};
@@ -13,31 +13,33 @@ pub(crate) struct Turns {
 }
 
 impl Turns {
-    /// Passes the points that a turn with these outputs has reached.
-    pub(crate) fn pass(&mut self, outputs: &[Output]) {
+    /// Passes the points that a turn with these effects has reached.
+    pub(crate) fn pass(&mut self, effects: &[Effect]) {
         if !is_enabled() {
             return;
         }
         // etcd passes its points for sending with every Ready, even with one that has no messages.
         let mut had_ready = false;
-        for output in outputs {
-            match output {
-                Output::Trace(Trace::Role { role, .. }) => self.is_leader = *role == Role::Leader,
-                Output::Trace(Trace::Installed { .. }) => Point::AfterApplySnap.pass(),
-                Output::Peer { label, .. } => {
+        for effect in effects {
+            match effect {
+                Effect::Output(Output::Trace(Trace::Role { role, .. })) => {
+                    self.is_leader = *role == Role::Leader
+                }
+                Effect::Output(Output::Trace(Trace::Installed { .. })) => {
+                    Point::AfterApplySnap.pass()
+                }
+                Effect::Output(Output::Peer { label, .. }) => {
                     had_ready |=
                         !matches!(label.kind, MessageKind::LinkHeartbeat | MessageKind::Other);
                 }
-                Output::Disk { ops, .. } => {
+                Effect::Output(Output::Disk { ops, .. }) => {
                     had_ready |= ops.iter().any(|op| matches!(op, DiskOp::Append { .. }));
                 }
-                Output::Message { call: LOG_STREAM, message } => {
-                    match primitives::decode::<LogEvent>(message).map(|event| event.message) {
-                        Ok(LogMessage::Compacted) => Point::BeforeSetFinishedCompact.pass(),
-                        Ok(LogMessage::Defragmented) => Point::DefragBeforeCopy.pass(),
-                        _ => {}
-                    }
-                }
+                Effect::Log(event) => match event.message {
+                    LogMessage::Compacted => Point::BeforeSetFinishedCompact.pass(),
+                    LogMessage::Defragmented => Point::DefragBeforeCopy.pass(),
+                    _ => {}
+                },
                 _ => {}
             }
         }

@@ -11,14 +11,12 @@ mod tests;
 
 use std::collections::VecDeque;
 
-use member::{CallId, Input, Member, MetricsSample, Output, TICK_US};
+use member::{Effect, Input, Member, MetricsSample, Output, TICK_US};
 use timeline::metrics::{Alert, Metrics, Range, Rule};
 
 use crate::{Micros, World};
 use target::Target;
 
-/// The stream on which a turn's outputs carry an encoded [`MetricsSample`].
-pub(crate) const STREAM: CallId = CallId::MAX - 8;
 const SECOND_US: Micros = 1_000_000;
 /// Above this number of names, the oldest removed member is forgotten.
 const TARGETS_MAX: usize = 16;
@@ -30,8 +28,7 @@ pub(crate) fn is_due(time: Micros, inputs: &[Input]) -> bool {
 
 /// The member's sample as an output.
 pub(crate) fn sample(member: &Member) -> Option<Output> {
-    let message = primitives::encode(&member.metrics()?).into();
-    Some(Output::Message { call: STREAM, message })
+    Some(Effect::Metrics(Box::new(member.metrics()?)).into())
 }
 
 /// One scrape of one process.
@@ -111,9 +108,7 @@ impl Recorder {
 }
 
 impl World {
-    /// Takes a message of [`STREAM`].
-    pub(crate) fn receive_sample(&mut self, actor: u16, message: &[u8]) {
-        let Ok(sample) = primitives::decode(message) else { return };
+    pub(crate) fn receive_sample(&mut self, actor: u16, sample: MetricsSample) {
         let slot = &self.members[usize::from(actor)];
         let scrape = Scrape { member_id: slot.id, process: (actor, slot.incarnation), sample };
         self.metrics.receive(&slot.name, scrape);

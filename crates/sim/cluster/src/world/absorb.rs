@@ -1,6 +1,6 @@
 //! Absorbs the results of a window: handles the actors' outputs in (time, actor) order.
 
-use member::{Input, Output};
+use member::{Effect, Input, Output};
 use session_input::StepWhat;
 use world_view::{LogKind, Outcome};
 
@@ -129,18 +129,16 @@ impl World {
     }
 
     fn member_output(&mut self, time: Micros, actor: u16, output: Output) {
+        let output = match Effect::from(output) {
+            Effect::Output(output) => output,
+            Effect::Log(event) => return self.notify_news(time, actor, MemberNews::Log(event)),
+            Effect::ProbePeers => return self.probe_peers(time, actor),
+            Effect::Metrics(sample) => return self.receive_sample(actor, *sample),
+            _ => return,
+        };
         let from = ActorId::Member(actor);
         match output {
             Output::Peer { to, bytes, label } => self.peer_message(time, actor, to, bytes, label),
-            Output::Message { call: member::LOG_STREAM, message } => {
-                if let Ok(event) = primitives::decode(&message) {
-                    self.notify_news(time, actor, MemberNews::Log(event));
-                }
-            }
-            Output::Message { call: member::PROBE_STREAM, .. } => self.probe_peers(time, actor),
-            Output::Message { call: crate::metrics::STREAM, message } => {
-                self.receive_sample(actor, &message);
-            }
             Output::Message { call, message } => self.stream_message(time, from, call, message),
             Output::Reply { call, result, index } => {
                 if result.is_ok() && index > 0 {

@@ -55,7 +55,7 @@ impl World {
             }
             action if action.is_about_time() => self.notice(Notice::Time(action.clone())),
             action => {
-                let result = self.act_at(start, action);
+                let result = self.act_at(start, action).map_err(|error| error.message);
                 self.lab_reply(start, origin, result);
             }
         }

@@ -1,0 +1,154 @@
+//! The one dispatcher of the page's messages, for the conductor and for `etcd-lab up`.
+//!
+//! A new message that needs only the session is answered here. Any other gets a required method of
+//! [`PageServer`], so that neither server can overlook it. This module is not part of the stable API.
+
+use frame::session::{CheckpointReport, Seek, What};
+use frame::{Action, After, DrillAsk, FromLab, Kind, LoadKind, Look, Step, ToLab, WorkerReport};
+use member::history;
+
+use crate::answers::Answers;
+use crate::{Applied, Lab};
+
+/// Runs a session for a page. A method with a `call` answers it, now or later, as [`ToLab`] says.
+pub trait PageServer {
+    fn session(&mut self) -> (&mut Lab, &mut Answers);
+    /// Sends a message at once, without waiting for a frame.
+    fn send(&mut self, message: &FromLab);
+    fn workers(&self) -> Vec<WorkerReport>;
+    fn checkpoints(&self) -> CheckpointReport;
+    /// Applies and records a new input.
+    fn apply_input(&mut self, input: What) -> Result<Applied, String>;
+
+    fn on_start(&mut self);
+    fn on_resume(&mut self);
+    fn on_seek(&mut self, seek: Box<Seek>);
+    fn on_want_frame(&mut self, at_rest: bool);
+    fn on_time_action(&mut self, call: u64, action: &Action);
+    fn on_complete(&mut self, call: u64, host: String, line: String, cursor: u32);
+    fn on_key_query(&mut self, call: u64, query: &Look);
+    fn on_history_query(&mut self, call: u64, query: &history::Query);
+    fn on_drill_query(&mut self, call: u64, query: DrillAsk);
+    /// With an id, the step's beginning is recorded.
+    fn on_begin_step(&mut self, call: u64, id: Option<String>, step: Step);
+    fn on_evaluate_step(&mut self, call: u64);
+    fn on_measure(&mut self, call: u64, load: LoadKind, warm_ms: u32, wall_ms: u32, in_flight: u32);
+    fn on_measure_barrier(&mut self, call: u64, rounds: u32);
+
+    fn handle_message(&mut self, message: ToLab) {
+        match message {
+            ToLab::Start { .. } => self.on_start(),
+            ToLab::Resume { .. } => self.on_resume(),
+            ToLab::Seek(seek) => self.on_seek(seek),
+            // No message is dispatched during a seek, so it has already ended.
+            ToLab::CancelSeek => {}
+            ToLab::WantFrame { at_rest } => self.on_want_frame(at_rest),
+            ToLab::Input { call, what } => _ = self.handle_input(call, what),
+            ToLab::Act { call, action } => self.handle_action(call, &action),
+            ToLab::Exec { call, host, line } => {
+                _ = self.handle_input(call, What::Exec { host, line })
+            }
+            ToLab::Interrupt { host } => _ = self.handle_input(0, What::Interrupt { host }),
+            ToLab::EndOfInput { host } => _ = self.handle_input(0, What::EndOfInput { host }),
+            ToLab::Edited { host, edit, text } => {
+                self.handle_input(0, What::Edited { host, edit, text });
+            }
+            ToLab::Editor { host, edit, request } => {
+                self.handle_input(0, What::Editor { host, edit, request });
+            }
+            ToLab::TraceHash { call } => {
+                let hash = self.session().0.trace_hash();
+                self.send(&FromLab::TraceHash { call, hash });
+            }
+            ToLab::Kubernetes { call, question } => {
+                let replies = self.session().0.ask_kubernetes(&question);
+                self.send(&FromLab::Kubernetes { call, told: replies });
+            }
+            ToLab::Timeline { call, question } => {
+                if let Ok(timeline::Query::History(query)) = frame::decode(&question) {
+                    return self.on_history_query(call, &query);
+                }
+                let answer = self.session().0.ask_timeline(&question);
+                self.send(&FromLab::Timeline { call, answer });
+            }
+            ToLab::Workers { call } => {
+                self.send(&FromLab::Workers { call, workers: self.workers() })
+            }
+            ToLab::Checkpoints { call } => {
+                self.send(&FromLab::Checkpoints { call, report: self.checkpoints() })
+            }
+            ToLab::Complete { call, host, line, cursor } => {
+                self.on_complete(call, host, line, cursor)
+            }
+            ToLab::Look { call, look } => self.on_key_query(call, &look),
+            ToLab::Drill { call, ask } => self.on_drill_query(call, ask),
+            ToLab::Step { call, step } => self.on_begin_step(call, None, *step),
+            ToLab::NamedStep { call, id, step } => self.on_begin_step(call, Some(id), *step),
+            ToLab::Judge { call } => self.on_evaluate_step(call),
+            ToLab::Measure { call, load, warm_ms, wall_ms, in_flight } => {
+                self.on_measure(call, load, warm_ms, wall_ms, in_flight)
+            }
+            ToLab::MeasureBarrier { call, rounds } => self.on_measure_barrier(call, rounds),
+        }
+    }
+
+    /// Returns the exec number if the input started a line.
+    fn handle_input(&mut self, call: u64, input: What) -> Option<u64> {
+        if let What::Act(action) = &input {
+            self.handle_action(call, action);
+            return None;
+        }
+        let is_line = input.command().is_some() || matches!(input, What::Upload { .. });
+        let applied = self.apply_input(input);
+        let (_, answers) = self.session();
+        match applied {
+            Ok(Applied::Started(exec)) => {
+                answers.exec(exec, call);
+                return Some(exec);
+            }
+            Err(text) if is_line => {
+                let output = format!("{text}\n");
+                answers.with_frame(FromLab::Done {
+                    call,
+                    code: 1,
+                    output,
+                    after: After::default(),
+                });
+            }
+            // Keys for an unknown terminal are ignored.
+            Ok(Applied::Done(_)) | Err(_) => {}
+        }
+        None
+    }
+
+    fn handle_action(&mut self, call: u64, action: &Action) {
+        if action.is_about_time() {
+            return self.on_time_action(call, action);
+        }
+        let (lab, answers) = self.session();
+        match action {
+            Action::Wait { target } => match lab.world().port_by_target(target) {
+                Ok(port) => answers.at_health(call, Some(port)),
+                Err(text) => answers.acted(call, Err(text)),
+            },
+            Action::Settle => answers.at_health(call, None),
+            Action::Status => answers.acted(call, lab.act(action)),
+            _ => {
+                let ending = match action {
+                    Action::Member { kind: Kind::Stop | Kind::Trap, member } => {
+                        lab.world().member_named(member).ok()
+                    }
+                    _ => None,
+                };
+                let applied = self.apply_input(What::Act(action.clone()));
+                let (_, answers) = self.session();
+                match (applied, ending) {
+                    (Ok(_), Some(actor)) => answers.at_end(call, actor),
+                    (applied, _) => answers.acted(call, applied.map(Applied::into_output)),
+                }
+            }
+        }
+        let (lab, answers) = self.session();
+        answers.check_health(|port| lab.world().is_settled(port));
+    }
+}

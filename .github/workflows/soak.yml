@@ -16,7 +16,7 @@ jobs:
         # `firefox` and `kubernetes-real` need programs that this image lacks.
         parts:
           - simulation lessons
-          - kills generator wasm-lints
+          - kills generator wasm-lints semver
           - properties
           - page
           - install

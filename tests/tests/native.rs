@@ -2,7 +2,11 @@
 
 mod conformance;
 #[path = "../promises/6282570/program.rs"]
+#[allow(deprecated)]
 mod program_6282570;
+#[path = "../promises/aee4e1aa/program.rs"]
+#[allow(deprecated, clippy::needless_match)]
+mod program_aee4e1aa;
 mod real_etcd;
 mod real_files;
 mod simulation;
@@ -17,4 +21,9 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 #[test]
 fn a_rust_program_written_against_6282570_still_compiles_and_runs() {
     program_6282570::main();
+}
+
+#[test]
+fn a_rust_program_written_against_aee4e1aa_still_compiles_and_runs() {
+    program_aee4e1aa::main();
 }

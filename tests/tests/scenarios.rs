@@ -124,6 +124,31 @@ fn an_exam_keeps_each_task_and_explains_the_missed_checks() {
     }
 }
 
+/// The attempt has solved and flagged `quota`, and has begun `replace-member`.
+#[test]
+fn an_exam_attempt_stored_by_aee4e1aa_continues_and_keeps_its_points() {
+    let Some(lab) = Lab::start() else { return };
+    let storage = include_str!("../promises/aee4e1aa/exam.json");
+    let open_attempt_started_at = |time_ms: &str| {
+        lab.open("?seed=1");
+        lab.eval(&format!(
+            r"Object.assign(localStorage, {storage}); const key = 'etcd-lab.exam.cka';
+              localStorage[key] = localStorage[key].replace(/ \d{{13}} -/, ` ${{{time_ms}}} -`)"
+        ));
+        lab.open("?exam=cka&seed=2");
+    };
+    open_attempt_started_at("Date.now()");
+    for (at, id, content) in [(9, "quota", "kept\n"), (5, "replace-member", "begun\n")] {
+        open_task(&lab, "cka", at, id);
+        assert_eq!(lab.exec_api("cat /tmp/mine"), (0, content.into()));
+    }
+    assert_eq!(lab.count("[data-testid=exam-task-10][data-flagged=true]"), 1);
+    open_attempt_started_at("1");
+    until_shown(&lab, "dialog[open] [data-testid=exam-result]");
+    assert_eq!(lab.attribute("[data-testid=exam-result]", "data-score"), Some("8".into()));
+    lab.assert_clean();
+}
+
 #[test]
 fn the_library_names_an_unknown_incident_and_keeps_drills_to_a_topic() {
     let Some(lab) = Lab::start() else { return };

@@ -32,6 +32,7 @@ mod quota;
 mod real_certificates;
 mod recorded_cluster;
 mod registry;
+mod rust_api;
 mod restores;
 mod services;
 mod signals;

@@ -1,16 +1,16 @@
-//! What scripts, command lines and lessons were written against earlier versions goes on working
+//! Scripts, command lines and lessons that were written for earlier versions still work
 //! (`tests/promises/README.md`).
 
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
-/// One folder for each version that something was promised by.
+/// The directories of the versions that have a script and a lesson.
 fn versions() -> Vec<PathBuf> {
     versions_with("script.sh")
 }
 
-fn versions_with(file: &str) -> Vec<PathBuf> {
+pub(crate) fn versions_with(file: &str) -> Vec<PathBuf> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../tests/promises");
     let entries = fs::read_dir(root).expect("the promises are there");
     let mut dirs: Vec<PathBuf> = entries.map(|entry| entry.expect("an entry").path()).collect();
@@ -53,14 +53,14 @@ fn old_links_and_session_files_can_be_traced() {
 
 #[test]
 fn command_lines_end_as_they_did() {
-    for version in versions() {
+    for version in versions_with("commands.txt") {
         for line in fs::read_to_string(version.join("commands.txt")).unwrap().lines() {
             let mut parts = line.splitn(3, "  ");
             let (status, words) = (parts.next().expect("a status"), parts.next().expect("words"));
             // None is `etcd-lab` alone.
             let command: Vec<&str> = parts.next().unwrap_or_default().split(' ').collect();
             let command: Vec<&str> = command.into_iter().filter(|word| !word.is_empty()).collect();
-            let output = etcd_lab(&command, Stdio::null());
+            let output = crate::support::etcd_lab(&command).current_dir(&version).output().unwrap();
             let text = [output.stdout, output.stderr].concat();
             let text = String::from_utf8_lossy(&text);
             assert_eq!(output.status.code(), status.parse().ok(), "{line}: {text}");

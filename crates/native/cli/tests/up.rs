@@ -328,3 +328,14 @@ fn tokens_repeat_only_with_a_seed_and_the_clock_is_real() {
     let started: f64 = started.expect(&metrics).parse().unwrap();
     assert!((before - 60.0..now_s() + 60.0).contains(&started), "{started}");
 }
+
+#[test]
+fn the_ctl_commands_of_earlier_versions_succeed() {
+    for version in crate::promises::versions_with("ctl.txt") {
+        let dir = TempDir::new("up-promises");
+        let up = Up::start(&dir, &[]);
+        for line in std::fs::read_to_string(version.join("ctl.txt")).unwrap().lines() {
+            up.ctl(line);
+        }
+    }
+}

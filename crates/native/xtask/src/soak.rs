@@ -38,7 +38,7 @@ const PROPERTY_CASES: &str = "5000";
 type Part = fn(&Workspace) -> Result<()>;
 
 /// Every part's name, description and function.
-const PARTS: [(&str, &str, Part); 13] = [
+const PARTS: [(&str, &str, Part); 14] = [
     (
         "simulation",
         "fixed and fresh seeds under all checkers, also on machines and with Kubernetes",
@@ -52,6 +52,7 @@ const PARTS: [(&str, &str, Part); 13] = [
     ("kills", "kill -9 of real processes under load, 100 times", kills),
     ("generator", "the generator of the protobuf code", generator),
     ("wasm-lints", "clippy on the few lines that only the wasm target compiles", wasm_lints),
+    ("semver", "the stable Rust API, compared with the commit that fixed it", semver),
     ("properties", "many cases of each property test", properties),
     ("page", "all browser tests on the release build, with every lesson and recording", page),
     ("firefox", "the smoke tests in Firefox", firefox),
@@ -161,6 +162,23 @@ fn wasm_lints(workspace: &Workspace) -> Result<()> {
     clippy.args(["clippy", "--locked", "--target", TARGET, "--features=ui/split", "--no-deps"]);
     clippy.args(MODULES.iter().flat_map(|module| ["--package", module.package]));
     run(clippy.args(["--", "-D", "warnings"]))
+}
+
+/// See `docs/rust-api.md`.
+const API_BASELINE: &str = "aee4e1aa";
+/// It must read the JSON of the installed rustdoc.
+const SEMVER_CHECKS: &str = "cargo-semver-checks@0.49.0";
+
+fn semver(workspace: &Workspace) -> Result<()> {
+    let tools = workspace.scratch("semver");
+    // Optimising the tool would take longer than its one run.
+    let mut install = cargo(&workspace.root);
+    install.args(["install", "--locked", "--debug", SEMVER_CHECKS, "--root"]).arg(&tools);
+    run(install.env("CARGO_PROFILE_DEV_DEBUG", "false"))?;
+    let mut check = Command::new(tools.join("bin/cargo-semver-checks"));
+    check.args(["semver-checks", "--baseline-rev", API_BASELINE, "--release-type=minor"]);
+    check.args(["--package=lab", "--package=member", "--package=proto", "--all-features"]);
+    run(check.current_dir(&workspace.root))
 }
 
 /// The command that runs a test binary of `tests/`, with the artefacts of `cargo xtask test`.

@@ -157,15 +157,23 @@ fn title(props: &Props) -> Html {
                 { switch(
                     props,
                     "switch-completion",
-                    (say("Completion"), completion),
-                    (props.completes, props.forbidden),
+                    SwitchView {
+                        name: say("Completion"),
+                        title: completion,
+                        on: props.completes,
+                        disabled: props.forbidden,
+                    },
                     |on| Settings { completion: on, ..settings },
                 ) }
                 { switch(
                     props,
                     "switch-teacher",
-                    (say("Tips"), say("Explain common mistakes below the command")),
-                    (settings.teacher, false),
+                    SwitchView {
+                        name: say("Tips"),
+                        title: say("Explain common mistakes below the command"),
+                        on: settings.teacher,
+                        disabled: false,
+                    },
                     |on| Settings { teacher: on, ..settings },
                 ) }
                 <button
@@ -270,13 +278,21 @@ fn tabs(props: &Props) -> Html {
     }
 }
 
+/// The label, tooltip and state of a settings switch.
+struct SwitchView {
+    name: AttrValue,
+    title: AttrValue,
+    on: bool,
+    disabled: bool,
+}
+
 fn switch(
     props: &Props,
     testid: &'static str,
-    (name, title): (AttrValue, AttrValue),
-    (on, disabled): (bool, bool),
+    view: SwitchView,
     change: impl Fn(bool) -> Settings,
 ) -> Html {
+    let SwitchView { name, title, on, disabled } = view;
     let (lab, turned) = (props.lab.clone(), change(!on));
     let onchange = Callback::from(move |_: DomEvent| lab.0.change_settings(turned));
     html! {

@@ -35,7 +35,7 @@ fn sheet(lab: &LabHandle, lesson: &Lesson) -> Html {
                         <li key={at}>{ "\u{2610} " }{ inlines(lang, goal) }</li>
                     }) }
                 </ul>
-                { for step.prediction.iter().map(|question| asked(lab, lang, (&lesson.id, &step.id, 0), question)) }
+                { for step.prediction.iter().map(|question| asked(lab, lang, &lesson.id, &step.id, 0, question)) }
             </section>
         }
     };
@@ -47,7 +47,7 @@ fn sheet(lab: &LabHandle, lesson: &Lesson) -> Html {
             <h1 {lang}>{ format!("etcd-lab: {}", lesson.title) }</h1>
             <p {lang}>{ &lesson.summary }</p>
             { for lesson.steps.iter().enumerate().map(step) }
-            <section><h2>{ say("Questions") }</h2>{ for lesson.quiz.iter().enumerate().map(|(at, question)| asked(lab, lang, (&lesson.id, "quiz", at), question)) }</section>
+            <section><h2>{ say("Questions") }</h2>{ for lesson.quiz.iter().enumerate().map(|(at, question)| asked(lab, lang, &lesson.id, "quiz", at, question)) }</section>
             <section class="solutions">
                 <h2>{ say("Solutions") }</h2>
                 { for lesson.steps.iter().enumerate().map(solution) }
@@ -59,7 +59,9 @@ fn sheet(lab: &LabHandle, lesson: &Lesson) -> Html {
 fn asked(
     lab: &LabHandle,
     lang: &AttrValue,
-    (lesson, place, at): (&str, &str, usize),
+    lesson: &str,
+    place: &str,
+    at: usize,
     question: &Question,
 ) -> Html {
     let options =

@@ -86,7 +86,7 @@ pub(crate) fn Matrix(props: &Props) -> Html {
                     </p>
                 } else {
                     { for clusters.iter().zip(&columns).zip(&folds).map(|((cluster, at), folded)| {
-                        table(cluster, at, several, (*folded, &unfold))
+                        table(cluster, at, several, *folded, &unfold)
                     }) }
                 }
             </div>
@@ -115,7 +115,8 @@ fn table(
     cluster: &Cluster,
     columns: &[u64],
     several: Option<usize>,
-    (folded, unfold): (usize, &Callback<MouseEvent>),
+    folded: usize,
+    unfold: &Callback<MouseEvent>,
 ) -> Html {
     let blanks = several.unwrap_or(0).saturating_sub(columns.len());
     let head = |index: &u64| html! { <th key={*index} scope="col">{ *index }</th> };

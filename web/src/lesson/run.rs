@@ -186,7 +186,10 @@ impl Lab {
                 Ok(file) => fetch("fetchLessons", Some(&file), move |bytes| {
                     let decode = |bytes| frame::decode(&Uint8Array::new(&bytes).to_vec());
                     then(
-                        bytes.and_then(decode).map_err(failed).map(|file| lab.keep_guidance(file)),
+                        bytes
+                            .and_then(decode)
+                            .map_err(failed)
+                            .map(|(lesson, steps)| lab.keep_guidance(lesson, steps)),
                     );
                 }),
                 Err(text) => then(Err(text)),
@@ -197,7 +200,8 @@ impl Lab {
     /// Stores the guidance from a lesson's file, and returns the lesson.
     pub(crate) fn keep_guidance(
         self: &Rc<Self>,
-        (lesson, steps): (Lesson, Vec<practice::Guidance>),
+        lesson: Lesson,
+        steps: Vec<practice::Guidance>,
     ) -> Lesson {
         self.learning(|learning| learning.add_guidance(&lesson, steps));
         lesson

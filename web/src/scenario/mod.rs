@@ -69,9 +69,7 @@ impl Lab {
             let (lab, then) = (Rc::clone(&lab), then.clone());
             fetch_variant(&scenario, variant, move |file| {
                 let id = reference.to_string();
-                then(
-                    file.map(|(lesson, steps)| lab.keep_guidance((Lesson { id, ..lesson }, steps))),
-                );
+                then(file.map(|(lesson, steps)| lab.keep_guidance(Lesson { id, ..lesson }, steps)));
             });
         });
     }

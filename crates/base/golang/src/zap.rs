@@ -11,7 +11,8 @@ pub type Fields<'a> = &'a [(&'a str, String)];
 pub fn json_line(
     level: &str,
     time: &str,
-    (logger, caller): (&str, &str),
+    logger: &str,
+    caller: &str,
     message: &str,
     fields: Fields<'_>,
 ) -> String {
@@ -49,12 +50,12 @@ mod tests {
     fn fields_follow_the_message() {
         let fields = [("path", string("a b")), ("took", seconds(20_000))];
         assert_eq!(
-            json_line("info", "1.5", ("", "x.go:1"), "saved", &fields),
+            json_line("info", "1.5", "", "x.go:1", "saved", &fields),
             "{\"level\":\"info\",\"ts\":1.5,\"caller\":\"x.go:1\",\"msg\":\"saved\",\
              \"path\":\"a b\",\"took\":0.02}\n"
         );
         assert_eq!(
-            json_line("info", "1.5", ("client", "x.go:1"), "saved", &[]),
+            json_line("info", "1.5", "client", "x.go:1", "saved", &[]),
             "{\"level\":\"info\",\"ts\":1.5,\"logger\":\"client\",\"caller\":\"x.go:1\",\
              \"msg\":\"saved\"}\n"
         );

@@ -31,8 +31,12 @@ impl AuthStore {
             options: Some(request.options.unwrap_or_default()),
             ..User::default()
         };
-        let clear = (request.password.as_str(), self.revision);
-        user.password = password_for(&user, clear, &request.hashed_password)?;
+        user.password = password_for(
+            &user,
+            request.password.as_str(),
+            self.revision,
+            &request.hashed_password,
+        )?;
         self.users.insert(request.name.clone(), user);
         self.refresh_user(&request.name);
         self.commit();
@@ -85,9 +89,9 @@ impl AuthStore {
         &mut self,
         request: &AuthUserChangePasswordRequest,
     ) -> Result<AuthUserChangePasswordResponse, Error> {
-        let clear = (request.password.as_str(), self.revision);
         let user = self.users.get_mut(&request.name).ok_or(Error::UserNotFound)?;
-        user.password = password_for(user, clear, &request.hashed_password)?;
+        user.password =
+            password_for(user, request.password.as_str(), self.revision, &request.hashed_password)?;
         self.commit();
         Ok(AuthUserChangePasswordResponse::default())
     }
@@ -137,7 +141,8 @@ impl AuthStore {
 /// all members store the same hash.
 fn password_for(
     user: &User,
-    (clear, revision): (&str, u64),
+    clear: &str,
+    revision: u64,
     hashed_password: &str,
 ) -> Result<Bytes, Error> {
     if no_password(user) {

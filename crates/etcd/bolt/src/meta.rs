@@ -127,7 +127,9 @@ fn page_size(file: &[u8]) -> Result<u32, Error> {
 pub(crate) fn seal(
     file: &mut [u8],
     page_size_bytes: u32,
-    (root, freelist, high_water): (u64, u64, u64),
+    root: u64,
+    freelist: u64,
+    high_water: u64,
     sum: u64,
 ) {
     let size = page_size_bytes as usize;

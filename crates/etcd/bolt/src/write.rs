@@ -144,8 +144,14 @@ impl Writer {
         let freelist = if free > 0 { NO_FREELIST } else { FREELIST_PAGE };
         self.file.bytes.resize(self.file.bytes.len() + free as usize * size, 0);
         self.update_checksum();
-        let place = (root, freelist, pages + free);
-        meta::seal(&mut self.file.bytes, self.file.page_size_bytes, place, self.sum.digest());
+        meta::seal(
+            &mut self.file.bytes,
+            self.file.page_size_bytes,
+            root,
+            freelist,
+            pages + free,
+            self.sum.digest(),
+        );
         Ok(self.file.bytes)
     }
 

@@ -13,7 +13,8 @@ const TEXT_BYTES_MAX: usize = 256;
 /// Adds one entry of a bucket to the summary. `leases` gets each lease's id and TTL.
 pub(crate) fn read(
     bucket: &[u8],
-    (key, value): (&[u8], &[u8]),
+    key: &[u8],
+    value: &[u8],
     summary: &mut Summary,
     leases: &mut Vec<(i64, i64)>,
 ) {

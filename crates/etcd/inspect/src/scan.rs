@@ -40,13 +40,15 @@ pub(crate) fn scan<S: Source>(mut reader: Reader<S>) -> Result<Database<S>, Fail
             }
             for (element, _) in elements(page) {
                 sizes.push(stored_bytes(&element));
-                buckets::read(name, (element.key, element.pair_value()), &mut summary, &mut leases);
+                buckets::read(name, element.key, element.pair_value(), &mut summary, &mut leases);
             }
         })?;
         has_all_keys |= name == KEY_BUCKET && walker.losses == losses;
         checksums.sort_unstable();
         hash = crc32c::crc32c_append(hash, name);
-        hash = checksums.into_iter().fold(hash, |hash, (_, next)| concatenate(hash, next));
+        hash = checksums
+            .into_iter()
+            .fold(hash, |hash, (_, (next, length))| concatenate(hash, next, length));
         summary.space.other_buckets_bytes += sizes.iter().copied().map(u64::from).sum::<u64>();
         other_pages += estimate::pages(sizes.into_iter(), page_bytes);
     }
@@ -70,7 +72,8 @@ pub(crate) fn scan<S: Source>(mut reader: Reader<S>) -> Result<Database<S>, Fail
 
     let newest = index.order.last().map_or(0, |leaf| index.leaves[*leaf as usize].last.0);
     summary.revision = newest.max(summary.compacted_revision).max(1);
-    divide_space(&mut summary, &index, walker.used_and_free_bytes(), is_complete);
+    let (used, free) = walker.used_and_free_bytes();
+    divide_space(&mut summary, &index, used, free, is_complete);
     let estimate = |keeps_history: bool| {
         let kept = index.entries().filter(|(entry, _)| keeps_history || entry.is_live());
         let pages = other_pages + estimate::pages(kept.map(|(_, bytes)| bytes), page_bytes);
@@ -137,7 +140,7 @@ fn recover<S: Source>(walker: &mut Walker<S>, index: &mut Index) -> Result<u64, 
     Ok(index.revisions - before)
 }
 
-fn divide_space(summary: &mut Summary, index: &Index, (used, free): (u64, u64), is_complete: bool) {
+fn divide_space(summary: &mut Summary, index: &Index, used: u64, free: u64, is_complete: bool) {
     let space = &mut summary.space;
     for (entry, bytes) in index.entries() {
         summary.keys += u64::from(entry.is_live());
@@ -169,7 +172,7 @@ fn checksum(page: Page<'_>) -> (u32, u32) {
 
 /// The CRC-32C of two texts in sequence, as in zlib's `crc32_combine`. The function of crate
 /// `crc32c` builds matrices on each call, which is too slow for one call per page.
-fn concatenate(mut first: u32, (second, length): (u32, u32)) -> u32 {
+fn concatenate(mut first: u32, second: u32, length: u32) -> u32 {
     /// The product of two polynomials modulo Castagnoli's, with reflected bits.
     const fn multiply(mut a: u32, mut b: u32) -> u32 {
         let mut product = 0;

@@ -37,6 +37,7 @@ pub use path::{PARTS_MAX, clean as clean_path};
 pub use stats::Stats;
 pub use store::{Store, TtlOptionSet};
 pub use time::{format as format_time, parse as parse_time};
+pub use write::Precondition;
 
 /// The number of events kept for watches that start in the past.
 pub const HISTORY_EVENTS_MAX: usize = 1000;

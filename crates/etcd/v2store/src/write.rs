@@ -17,6 +17,15 @@ struct Draft<'v> {
     expire_ns: Option<i64>,
 }
 
+/// The state that a file must have for a compare-and-swap or compare-and-delete to succeed.
+#[derive(Debug, Clone, Copy)]
+pub struct Precondition<'a> {
+    /// The expected value. An empty value is not compared.
+    pub prev_value: &'a str,
+    /// The expected modification index. An index of 0 is not compared.
+    pub prev_index: u64,
+}
+
 impl Store {
     /// Creates a node. With `unique`, creates a child of `path` named after the index.
     ///
@@ -106,11 +115,12 @@ impl Store {
     pub fn compare_and_swap(
         &mut self,
         path: &str,
-        (prev_value, prev_index): (&str, u64),
+        precondition: Precondition<'_>,
         value: &str,
         ttl: TtlOptionSet,
         now_ns: i64,
     ) -> Result<Arc<Event>, Error> {
+        let Precondition { prev_value, prev_index } = precondition;
         let path = path::clean(path);
         let check = |node: &Node| compare_error(node, &path, prev_value, prev_index);
         let swapped = self.rewrite(Action::CompareAndSwap, &path, check, value, ttl, now_ns);
@@ -157,9 +167,10 @@ impl Store {
     pub fn compare_and_delete(
         &mut self,
         path: &str,
-        (prev_value, prev_index): (&str, u64),
+        precondition: Precondition<'_>,
         now_ns: i64,
     ) -> Result<Arc<Event>, Error> {
+        let Precondition { prev_value, prev_index } = precondition;
         let path = path::clean(path);
         let deleted = self.find(&path).and_then(|node| {
             match compare_error(node, &path, prev_value, prev_index) {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
-use v2store::{Code, Store, TtlOptionSet, clean_path};
+use v2store::{Code, Precondition, Store, TtlOptionSet, clean_path};
 
 const NOW_NS: i64 = 1_795_000_000_000_000_000;
 const NAMESPACES: &[&str] = &["/0", "/1"];
@@ -184,13 +184,19 @@ fn run(store: &mut Store, op: &Op, value: &str) -> Answer {
         }
         Op::Set { path, dir, ttl } => store.set(path, *dir, value, *ttl, NOW_NS),
         Op::Update { path, value, ttl } => store.update(path, value, *ttl, NOW_NS),
-        Op::Swap { path, prev, ttl } => {
-            store.compare_and_swap(path, (&prev.0, prev.1), value, *ttl, NOW_NS)
-        }
+        Op::Swap { path, prev, ttl } => store.compare_and_swap(
+            path,
+            Precondition { prev_value: &prev.0, prev_index: prev.1 },
+            value,
+            *ttl,
+            NOW_NS,
+        ),
         Op::Delete { path, dir, recursive } => store.delete(path, *dir, *recursive, NOW_NS),
-        Op::CompareAndDelete { path, prev } => {
-            store.compare_and_delete(path, (&prev.0, prev.1), NOW_NS)
-        }
+        Op::CompareAndDelete { path, prev } => store.compare_and_delete(
+            path,
+            Precondition { prev_value: &prev.0, prev_index: prev.1 },
+            NOW_NS,
+        ),
         Op::Expire { cutoff_ns } => {
             store.delete_expired_keys(*cutoff_ns, NOW_NS);
             return Ok(());

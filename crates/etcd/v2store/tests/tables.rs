@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use serde_json::{Value, json};
-use v2store::{Error, Event, NodeExtern, Store, TtlOptionSet, Watch, is_hidden};
+use v2store::{Error, Event, NodeExtern, Precondition, Store, TtlOptionSet, Watch, is_hidden};
 
 /// A day in 2026. The tables need a frozen clock that starts after 2000.
 const START_NS: i64 = 1_795_000_000_000_000_000;
@@ -89,7 +89,10 @@ impl Bench {
     fn step(&mut self, step: &Value) -> BTreeMap<String, Value> {
         let text = |name: &str| step[name].as_str().unwrap_or("");
         let flag = |name: &str| step[name].as_bool().expect("a flag");
-        let prev = (text("prev_value"), step["prev_index"].as_u64().unwrap_or(0));
+        let prev = Precondition {
+            prev_value: text("prev_value"),
+            prev_index: step["prev_index"].as_u64().unwrap_or(0),
+        };
         let (path, now_ns) = (text("path"), self.now_ns);
         let answer = match text("op") {
             "get" => answer(self.store.get(path, flag("recursive"), now_ns).map(Arc::new)),

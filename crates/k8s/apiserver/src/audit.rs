@@ -147,7 +147,8 @@ impl Audit {
         prefix: &str,
         request: &TxnRequest,
         answer: &TxnResponse,
-        (sent_us, written_us): (Micros, Micros),
+        sent_us: Micros,
+        written_us: Micros,
     ) {
         if !answer.succeeded {
             return;

@@ -233,9 +233,14 @@ impl Pod {
                 self.ip.replace(ip);
             }
             let uid = self.uid();
-            let ids = (object.namespace(), object.name(), uid.as_str());
-            let sandbox =
-                self.runtime.add_pod(&**kernel, &node.config.name, ids, self.bell.clone());
+            let sandbox = self.runtime.add_pod(
+                &**kernel,
+                &node.config.name,
+                object.namespace(),
+                object.name(),
+                uid.as_str(),
+                self.bell.clone(),
+            );
             self.sandbox.replace(Some(sandbox));
         }
         let restarts = spec["restartPolicy"].as_str().unwrap_or("Always");

@@ -80,7 +80,7 @@ async fn serve(node: &Rc<Node>, caller: Box<dyn Caller>) {
     let response = match parts[..] {
         ["healthz"] => plain(200, "ok"),
         ["containerLogs", namespace, pod, container] => {
-            match logged(node, (namespace, pod, container), &Query(query)) {
+            match logged(node, namespace, pod, container, &Query(query)) {
                 Ok((container, bytes)) if is_stream && Query(query).is_set("follow") => {
                     caller.send(plain(200, Bytes::new()).encode_to_vec().into());
                     return follow(node, &*caller, container, bytes, &Query(query)).await;
@@ -90,7 +90,7 @@ async fn serve(node: &Rc<Node>, caller: Box<dyn Caller>) {
             }
         }
         ["attach", namespace, pod, container] if is_stream => {
-            match found(node, (namespace, pod, container)) {
+            match found(node, namespace, pod, container) {
                 Ok(container) if !Query(query).is_set("stdin") => {
                     caller.send(plain(101, Bytes::new()).encode_to_vec().into());
                     return attach::run(node, &*caller, &container).await;
@@ -104,7 +104,7 @@ async fn serve(node: &Rc<Node>, caller: Box<dyn Caller>) {
             }
         }
         ["exec", namespace, pod, container] if is_stream => {
-            match found(node, (namespace, pod, container)) {
+            match found(node, namespace, pod, container) {
                 Ok(container) => return run(node, &*caller, &container, &Query(query)).await,
                 Err(response) => response,
             }
@@ -139,10 +139,7 @@ impl Query<'_> {
 }
 
 /// The newest container of that name.
-fn found(
-    node: &Node,
-    (namespace, pod, name): (&str, &str, &str),
-) -> Result<Rc<Container>, Response> {
+fn found(node: &Node, namespace: &str, pod: &str, name: &str) -> Result<Rc<Container>, Response> {
     let Some(workers) = node.pod(namespace, pod) else {
         return Err(refused(404, "NotFound", format!("pod does not exist: {pod}")));
     };
@@ -159,7 +156,9 @@ fn found(
 /// A container and the requested part of its log.
 fn logged(
     node: &Node,
-    (namespace, pod, name): (&str, &str, &str),
+    namespace: &str,
+    pod: &str,
+    name: &str,
     query: &Query<'_>,
 ) -> Result<(Rc<Container>, Vec<u8>), Response> {
     let bad = |message: String| Err(refused(400, "BadRequest", message));

@@ -33,7 +33,8 @@ fn files(own: &MachineOptions, all: &[MachineOptions]) -> BTreeMap<String, Bytes
 /// If an address is invalid.
 pub(crate) fn build(
     options: &SessionOptions,
-    (profile, epoch_us): (Profile, u64),
+    profile: Profile,
+    epoch_us: u64,
     world: &mut World,
     mut console: impl FnMut(HostOptions) -> Box<dyn Console>,
 ) -> Result<Vec<Machine>, String> {

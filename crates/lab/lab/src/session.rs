@@ -168,7 +168,7 @@ impl Lab {
         if !has_machines {
             world.add_host("client");
         }
-        let machines = machines::build(&options, (profile, epoch_us), &mut world, console)
+        let machines = machines::build(&options, profile, epoch_us, &mut world, console)
             .map_err(|message| InvalidMachine.error(message))?;
         let mut lab = Lab {
             world,

@@ -1,6 +1,6 @@
 //! The example of `docs/rust-api.md`, and the causes of the errors that the API reports.
 
-use lab::{Action, InProcess, Lab, LabErrorKind, Kind, SessionOptions};
+use lab::{Action, InProcess, Kind, Lab, LabErrorKind, SessionOptions};
 
 const SECOND_US: u64 = 1_000_000;
 
@@ -35,9 +35,18 @@ fn the_documented_example_runs() {
 fn an_invalid_option_has_a_cause() {
     let cause = |options| Lab::try_new(options).err().map(|error| error.kind);
     let default = SessionOptions::default;
-    assert_eq!(cause(SessionOptions { members: 8, ..default() }), Some(LabErrorKind::InvalidMemberCount));
-    assert_eq!(cause(SessionOptions { profile: "2.3".into(), ..default() }), Some(LabErrorKind::UnknownRelease));
-    assert_eq!(cause(SessionOptions { machines: vec![Default::default()], ..default() }), Some(LabErrorKind::InvalidMachine));
+    assert_eq!(
+        cause(SessionOptions { members: 8, ..default() }),
+        Some(LabErrorKind::InvalidMemberCount)
+    );
+    assert_eq!(
+        cause(SessionOptions { profile: "2.3".into(), ..default() }),
+        Some(LabErrorKind::UnknownRelease)
+    );
+    assert_eq!(
+        cause(SessionOptions { machines: vec![Default::default()], ..default() }),
+        Some(LabErrorKind::InvalidMachine)
+    );
 }
 
 #[test]

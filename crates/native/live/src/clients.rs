@@ -59,7 +59,8 @@ impl Clients {
     pub(crate) fn connect(
         &mut self,
         world: &mut World,
-        (connection, member): (Arc<front::Client>, u16),
+        connection: Arc<front::Client>,
+        member: u16,
         name: &str,
     ) -> String {
         let client = self.place(world, name);

@@ -76,7 +76,8 @@ impl Driver {
     pub(crate) fn boot(
         options: SessionOptions,
         listeners: Vec<TcpListener>,
-        (sender, events): (Events, mpsc::UnboundedReceiver<Event>),
+        sender: Events,
+        events: mpsc::UnboundedReceiver<Event>,
     ) -> Result<Driver, String> {
         let clock = Clock::starting_at(BOOT_US);
         let mut config = LabConfig::new(options);
@@ -179,7 +180,7 @@ impl Driver {
         let world = self.cluster.lab_mut().world_mut();
         match event {
             Event::Connected { client, member, name, reply } => {
-                let _ = reply.send(self.clients.connect(world, (client, member), &name));
+                let _ = reply.send(self.clients.connect(world, client, member, &name));
             }
             Event::Disconnected(client) => self.clients.disconnect(world, &client),
             Event::Attached { id, stream } => {

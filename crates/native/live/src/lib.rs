@@ -106,7 +106,7 @@ async fn serve(
     let url = control.url();
     let endpoints =
         listeners.iter().map(|it| format!("http://127.0.0.1:{}", ports::port_of(it))).collect();
-    let driver = Driver::boot(session, listeners, (events, receiver))?;
+    let driver = Driver::boot(session, listeners, events, receiver)?;
     let _state_file = StateFile::create(&url)
         .inspect_err(|why| warn(&format!("{why}; etcd-lab ctl needs --url to find this lab")));
     tokio::spawn(control.serve(page_listener));

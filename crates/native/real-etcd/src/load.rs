@@ -38,7 +38,8 @@ pub struct Measured {
 /// The status of the first request that fails.
 pub async fn measure(
     cluster: &RealCluster,
-    (kind, in_flight): (LoadKind, u32),
+    kind: LoadKind,
+    in_flight: u32,
     duration: Duration,
 ) -> Result<Measured, Status> {
     let mut connections = Vec::new();
@@ -59,7 +60,8 @@ pub async fn measure(
     let mut tasks = JoinSet::new();
     if kind == LoadKind::Watch {
         for connection in &load.connections {
-            tasks.spawn_local(load.clone().count(watchers(connection).await?));
+            let (sender, receiver) = watchers(connection).await?;
+            tasks.spawn_local(load.clone().count(sender, receiver));
         }
     }
     for number in 0..in_flight {
@@ -111,10 +113,7 @@ impl Load {
     }
 
     /// Counts a stream's events. The sender is kept so that the stream stays open.
-    async fn count(
-        self: Rc<Self>,
-        (_sender, mut receiver): (Sender, Receiver),
-    ) -> Result<(), Status> {
+    async fn count(self: Rc<Self>, _sender: Sender, mut receiver: Receiver) -> Result<(), Status> {
         loop {
             let events = response(&mut receiver).await?.events.len();
             self.done.set(self.done.get() + events as u64);

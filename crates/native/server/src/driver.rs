@@ -95,13 +95,21 @@ fn timer(first_us: u64, period_us: u64) -> Interval {
     timer
 }
 
+/// The configuration and resources that start-up hands to a [`Driver`].
+pub(crate) struct DriverParts<'a> {
+    pub(crate) flags: &'a EtcdFlags,
+    pub(crate) log: &'a Log<'a>,
+    pub(crate) id: u64,
+    pub(crate) release: proto::Release,
+    pub(crate) listeners: Listeners,
+    pub(crate) dialer: Dialer,
+    pub(crate) member: Member,
+    pub(crate) dir: OpenDir,
+}
+
 impl<'a> Driver<'a> {
-    pub(crate) fn new(
-        (flags, log): (&'a EtcdFlags, &'a Log<'a>),
-        (id, release): (u64, proto::Release),
-        (listeners, dialer): (Listeners, Dialer),
-        (member, dir): (Member, OpenDir),
-    ) -> Driver<'a> {
+    pub(crate) fn new(parts: DriverParts<'a>) -> Driver<'a> {
+        let DriverParts { flags, log, id, release, listeners, dialer, member, dir } = parts;
         let native = &flags.native;
         let keepalive = (native.keepalive_interval_us, native.keepalive_timeout_us);
         let (front, requests) = Front::new(Limits {

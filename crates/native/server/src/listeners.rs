@@ -48,7 +48,8 @@ const TLS_HANDSHAKE: u8 = 0x16;
 fn server_tls(
     info: Option<&TlsInfo>,
     flags: &TlsFlags,
-    (crl_file, checks_address): (&str, bool),
+    crl_file: &str,
+    checks_address: bool,
 ) -> Result<Option<Arc<ServerTls>>, String> {
     let Some(info) = info else { return Ok(None) };
     let paths =
@@ -67,10 +68,18 @@ fn server_tls(
 impl Listeners {
     pub(crate) async fn bind(flags: &EtcdFlags, start: &MemberStart) -> Result<Listeners, String> {
         let (config, native) = (&start.config, &flags.native);
-        let checks = (&*native.peer_crl_file, !flags.peer_tls.skip_client_san_verification);
-        let peer_tls = server_tls(config.options.peer_tls.as_deref(), &flags.peer_tls, checks)?;
-        let checks = (&*native.client_crl_file, false);
-        let client_tls = server_tls(config.client_tls.as_deref(), &flags.client_tls, checks)?;
+        let peer_tls = server_tls(
+            config.options.peer_tls.as_deref(),
+            &flags.peer_tls,
+            &native.peer_crl_file,
+            !flags.peer_tls.skip_client_san_verification,
+        )?;
+        let client_tls = server_tls(
+            config.client_tls.as_deref(),
+            &flags.client_tls,
+            &native.client_crl_file,
+            false,
+        )?;
         let clients =
             if flags.listen_client_http_urls.is_empty() { Role::Clients } else { Role::Grpc };
         let mut waiting = Vec::new();

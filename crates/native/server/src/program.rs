@@ -12,7 +12,7 @@ use member::{DiskFile, Member, MemberConfig};
 use transport::os::{self, OsFiles};
 
 use crate::disk::{DataDir, Locks};
-use crate::driver::{Driver, End};
+use crate::driver::{Driver, DriverParts, End};
 use crate::listeners::Listeners;
 use crate::peers::{self, Dialer};
 use crate::signals::Signals;
@@ -104,7 +104,7 @@ async fn serve(start: MemberStart, flags: &EtcdFlags, log: &Log<'_>) -> Result<E
     let dialer = Dialer::new(flags, start.peer_tls.as_deref()).map_err(Failure::Start)?;
     let mut config = native_config(start.config.clone());
     let id = tokio::select! {
-        id = identify(&start, &mut config, &files, (&dialer, log)) => {
+        id = identify(&start, &mut config, &files, &dialer, log) => {
             id?.map_err(|reason| Failure::Bootstrap { reason, is_new })?
         }
         never = listeners.refuse_peers() => match never {},
@@ -112,7 +112,8 @@ async fn serve(start: MemberStart, flags: &EtcdFlags, log: &Log<'_>) -> Result<E
     let signals = Signals::catch().map_err(|error| Failure::Start(error.to_string()))?;
     let disk = dir.open(locks, syncs).map_err(Failure::Start)?;
     let release = config.release.unwrap_or_else(|| config.profile.release());
-    let driver = Driver::new((flags, log), (id, release), (listeners, dialer), (member, disk));
+    let parts = DriverParts { flags, log, id, release, listeners, dialer, member, dir: disk };
+    let driver = Driver::new(parts);
     Ok(driver.run(config, files, signals).await?)
 }
 
@@ -144,7 +145,8 @@ async fn identify(
     start: &MemberStart,
     config: &mut MemberConfig,
     files: &[DiskFile],
-    (dialer, log): (&Dialer, &Log<'_>),
+    dialer: &Dialer,
+    log: &Log<'_>,
 ) -> Result<Result<u64, String>, Exit> {
     if files.iter().any(|file| member::is_log_file(&file.path)) {
         // The member itself reports a WAL that cannot be read.

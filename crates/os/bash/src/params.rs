@@ -31,6 +31,15 @@ impl Param {
     }
 }
 
+/// The parts of `${name[index]:-word}`. `sign` is one of `-`, `=`, `+` and `?`.
+struct DefaultExpansion<'a> {
+    name: &'a str,
+    index: Option<&'a Index>,
+    sign: char,
+    colon: bool,
+    word: &'a Word,
+}
+
 impl Shell {
     pub(crate) fn value(&self, name: &str) -> Option<String> {
         match name {
@@ -155,7 +164,18 @@ impl Shell {
         let chosen = self.chosen(&name, index.as_ref(), io).await?;
         if let ParamOp::Default { sign, colon, word } = &param.op {
             return self
-                .default((&name, index.as_ref()), chosen, (*sign, *colon), word, quoted, io)
+                .default(
+                    DefaultExpansion {
+                        name: &name,
+                        index: index.as_ref(),
+                        sign: *sign,
+                        colon: *colon,
+                        word,
+                    },
+                    chosen,
+                    quoted,
+                    io,
+                )
                 .await;
         }
         let is_unset = match &chosen {
@@ -371,13 +391,12 @@ impl Shell {
     /// `${v-w}`, `${v=w}`, `${v+w}` and `${v?w}`, with and without colon.
     async fn default(
         &mut self,
-        (name, index): (&str, Option<&Index>),
+        expansion: DefaultExpansion<'_>,
         chosen: Chosen,
-        (sign, colon): (char, bool),
-        word: &Word,
         quoted: bool,
         io: &Io,
     ) -> Pieces {
+        let DefaultExpansion { name, index, sign, colon, word } = expansion;
         let (is_set, is_empty) = match &chosen {
             Chosen::One(value) => (value.is_some(), value.as_ref().is_none_or(String::is_empty)),
             Chosen::Many { values, .. } => {

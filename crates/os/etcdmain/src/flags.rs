@@ -106,17 +106,18 @@ impl EtcdFlags {
         env: &BTreeMap<String, String>,
         read: &dyn Fn(&str) -> Result<Vec<u8>, String>,
     ) -> Result<EtcdFlags, FlagError> {
-        EtcdFlags::parse_for((profile.release(), Host::Simulated), words, env, read)
+        EtcdFlags::parse_for(profile.release(), Host::Simulated, words, env, read)
     }
 
     /// The same for a particular patch, which may have more flags than its profile.
     pub(crate) fn parse_for(
-        (release, host): (Release, Host),
+        release: Release,
+        host: Host,
         words: &[String],
         env: &BTreeMap<String, String>,
         read: &dyn Fn(&str) -> Result<Vec<u8>, String>,
     ) -> Result<EtcdFlags, FlagError> {
-        let (given, profile) = (Given::read((release, host), words, env, read)?, release.profile);
+        let (given, profile) = (Given::read(release, host, words, env, read)?, release.profile);
         let log = LogFlags::read(profile, &given)?;
         check(release, &given)?;
         Ok(collect(profile, given, log))

@@ -50,7 +50,8 @@ impl Given {
     /// Reads `etcd`'s arguments, then the environment or the configuration file. `read` loads a
     /// file.
     pub(crate) fn read(
-        (release, host): (Release, Host),
+        release: Release,
+        host: Host,
         words: &[String],
         env: &BTreeMap<String, String>,
         read: &dyn Fn(&str) -> Result<Vec<u8>, String>,

@@ -130,22 +130,24 @@ impl<'p> Log<'p> {
     /// not apply and 3.5 prints the time as a number.
     pub(crate) async fn zap(
         &self,
-        (level, early): (&str, bool),
+        level: &str,
+        early: bool,
         caller: &str,
         text: &str,
         fields: Fields<'_>,
     ) -> Result<(), Exit> {
         if early {
-            let line = json_line(level, &self.zap_time(true), ("", caller), text, fields);
+            let line = json_line(level, &self.zap_time(true), "", caller, text, fields);
             return self.system.print(true, line).await;
         }
-        self.zap_named(level, ("", caller), text, fields).await
+        self.zap_named(level, "", caller, text, fields).await
     }
 
     async fn zap_named(
         &self,
         level: &str,
-        (logger, caller): (&str, &str),
+        logger: &str,
+        caller: &str,
         text: &str,
         fields: Fields<'_>,
     ) -> Result<(), Exit> {
@@ -156,7 +158,7 @@ impl<'p> Log<'p> {
             let caller = format!("{logger}\t{caller}");
             console_line(self.system.wall_us(), level, caller.trim_start(), text, fields)
         } else {
-            json_line(level, &self.zap_time(false), (logger, caller), text, fields)
+            json_line(level, &self.zap_time(false), logger, caller, text, fields)
         };
         self.write(line).await
     }
@@ -200,7 +202,7 @@ impl<'p> Log<'p> {
                 let place = format!("etcdmain/config.go:{}", self.line([337, 171, 141]));
                 let text = "loaded server configuration, other configuration command line flags and \
                             environment variables will be ignored if provided";
-                self.zap(("info", false), &place, text, &[("path", json_string(path))]).await
+                self.zap("info", false, &place, text, &[("path", json_string(path))]).await
             }
             Note::Ignored(name) if self.is_old() => {
                 let text = format!("flag \"-{name}\" is no longer supported - ignoring.");
@@ -218,7 +220,7 @@ impl<'p> Log<'p> {
                     ("variable-value", json_string(value)),
                 ];
                 let text = "recognized and used environment variable";
-                self.zap(("info", true), &place, text, &fields).await
+                self.zap("info", true, &place, text, &fields).await
             }
             Note::Shadowed(variable) => {
                 let text = format!(
@@ -233,7 +235,7 @@ impl<'p> Log<'p> {
             }
             Note::Unknown(pair) => {
                 let fields = [("environment-variable", json_string(pair))];
-                self.zap(("warn", true), &flags, "unrecognized environment variable", &fields).await
+                self.zap("warn", true, &flags, "unrecognized environment variable", &fields).await
             }
         }
     }
@@ -246,7 +248,7 @@ impl<'p> Log<'p> {
         }
         let place = format!("etcdmain/etcd.go:{}", self.line([74, 66, 65]));
         let fields = [("error", json_string(text))];
-        self.zap(("warn", early), &place, "failed to verify flags", &fields).await
+        self.zap("warn", early, &place, "failed to verify flags", &fields).await
     }
 
     /// Logs that `--advertise-client-urls` is missing, with a hint.
@@ -261,7 +263,7 @@ impl<'p> Log<'p> {
         }
         let place = format!("etcdmain/etcd.go:{}", self.line([77, 69, 67]));
         let fields = [("error", json_string(text))];
-        self.zap(("warn", false), &place, "advertise client URLs are not set", &fields).await
+        self.zap("warn", false, &place, "advertise client URLs are not set", &fields).await
     }
 
     /// Logs that both a flag and its environment variable are set.
@@ -277,7 +279,7 @@ impl<'p> Log<'p> {
             [("environment-variable", json_string(variable)), ("stacktrace", json_string(TRACE))];
         // The unbalanced parenthesis is in etcd's message.
         let text = format!("conflicting environment variable {why})");
-        self.zap(("fatal", true), &place, &text, &fields).await
+        self.zap("fatal", true, &place, &text, &fields).await
     }
 
     /// Logs the release and the main settings.
@@ -297,7 +299,7 @@ impl<'p> Log<'p> {
             ("listen-peer-urls", json_list(&flags.listen_peer_urls)),
             ("listen-client-urls", json_list(&flags.listen_client_urls)),
         ];
-        self.zap(("info", false), &place, "starting an etcd server", &fields).await
+        self.zap("info", false, &place, "starting an etcd server", &fields).await
     }
 
     /// Logs the error that stopped the member or kept it from starting.
@@ -314,14 +316,14 @@ impl<'p> Log<'p> {
         if text.ends_with("found data inconsistency with peers") {
             let place = format!("embed/etcd.go:{}", self.line([258, 276, 274]));
             let fields = [("error", json_string(text))];
-            self.zap(("error", false), &place, "checkInitialHashKV failed", &fields).await?;
+            self.zap("error", false, &place, "checkInitialHashKV failed", &fields).await?;
         }
         let (line, what) = match place {
             Place::Start => (self.line([203, 183, 157]), "discovery failed"),
             Place::Listener => (self.line([218, 198, 172]), "listener failed"),
         };
         let fields = [("error", json_string(text)), ("stacktrace", json_string(TRACE))];
-        self.zap(("fatal", false), &format!("etcdmain/etcd.go:{line}"), what, &fields).await
+        self.zap("fatal", false, &format!("etcdmain/etcd.go:{line}"), what, &fields).await
     }
 
     /// Logs the panic for a database that is older than the newest snapshot, and exits with Go's
@@ -337,7 +339,7 @@ impl<'p> Log<'p> {
                 line => format!("etcdserver/bootstrap.go:{line}"),
             };
             let fields = [("error", json_string(error)), ("stacktrace", json_string(TRACE))];
-            self.zap(("panic", false), &place, message, &fields).await?;
+            self.zap("panic", false, &place, message, &fields).await?;
         }
         self.system.print(true, format!("panic: {message}\n")).await?;
         Err(Exit(2))
@@ -355,7 +357,7 @@ impl<'p> Log<'p> {
             Profile::V3_6 => ("error", "etcdserver/server.go:309", "bootstrap failed"),
             Profile::V3_7 => ("error", "etcdserver/server.go:298", "bootstrap failed"),
         };
-        self.zap((level, false), place, what, &fields[..count]).await?;
+        self.zap(level, false, place, what, &fields[..count]).await?;
         self.fatal(Place::Start, text).await
     }
 
@@ -379,7 +381,7 @@ impl<'p> Log<'p> {
             ("stacktrace", json_string(TRACE)),
         ];
         let text = "invalid downgrade; server version is lower than determined cluster version";
-        self.zap((level, false), place, text, &fields).await
+        self.zap(level, false, place, text, &fields).await
     }
 
     /// Logs that another process holds the database lock.
@@ -394,7 +396,7 @@ impl<'p> Log<'p> {
         let place = format!("storage/backend.go:{}", self.line([76, 89, 89]));
         let fields = [("path", json_string(db)), ("took", json_string("10s"))];
         let text = "db file is flocked by another process, or taking too long";
-        self.zap(("info", false), &place, text, &fields).await
+        self.zap("info", false, &place, text, &fields).await
     }
 
     /// Logs that the member is ready to serve clients.
@@ -421,9 +423,10 @@ impl<'p> Log<'p> {
                 .collect();
             let server = format!("etcdserver/server.go:{}", self.line([2027, 1834, 1828]));
             let text = "published local member to cluster through raft";
-            self.zap(("info", false), &server, text, &fields).await?;
+            self.zap("info", false, &server, text, &fields).await?;
             self.zap(
-                ("info", false),
+                "info",
+                false,
                 &place(self.line([98, 139, 139])),
                 "ready to serve client requests",
                 &[],
@@ -457,7 +460,7 @@ impl<'p> Log<'p> {
                 ),
             };
             let fields = [("address", json_string(address))];
-            self.zap(("info", false), &place(line), text, &fields).await?;
+            self.zap("info", false, &place(line), text, &fields).await?;
         }
         Ok(())
     }
@@ -473,8 +476,8 @@ impl<'p> Log<'p> {
         let place = |line: u32| format!("etcdserver/server.go:{line}");
         let line = self.line([1142, 860, 849]);
         let fields = [("error", json_string(why))];
-        self.zap(("warn", false), &place(line), "server error", &fields).await?;
-        self.zap(("warn", false), &place(line + 1), hint, &[]).await
+        self.zap("warn", false, &place(line), "server error", &fields).await?;
+        self.zap("warn", false, &place(line + 1), hint, &[]).await
     }
 
     /// Logs the beginning or the end of a graceful shutdown.
@@ -490,7 +493,7 @@ impl<'p> Log<'p> {
             ("advertise-peer-urls", json_list(&flags.initial_advertise_peer_urls)),
             ("advertise-client-urls", json_list(&flags.advertise_client_urls)),
         ];
-        self.zap(("info", false), &place, &format!("{text} etcd server"), &fields).await
+        self.zap("info", false, &place, &format!("{text} etcd server"), &fields).await
     }
 }
 

@@ -11,14 +11,22 @@ use super::table;
 use super::values::{duration_us, gates, parse_integer};
 
 /// An alpha feature gate and the flag that it replaces.
-pub(crate) type Feature = (&'static str, &'static str);
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Feature {
+    pub(crate) name: &'static str,
+    pub(crate) flag: &'static str,
+}
 
 pub(crate) const LEASE_CHECKPOINT: Feature =
-    ("LeaseCheckpoint", "experimental-enable-lease-checkpoint");
-const CHECKPOINT_PERSIST: Feature =
-    ("LeaseCheckpointPersist", "experimental-enable-lease-checkpoint-persist");
-const INITIAL_CHECK: Feature = ("InitialCorruptCheck", "experimental-initial-corrupt-check");
-const COMPACT_CHECK: Feature = ("CompactHashCheck", "experimental-compact-hash-check-enabled");
+    Feature { name: "LeaseCheckpoint", flag: "experimental-enable-lease-checkpoint" };
+const CHECKPOINT_PERSIST: Feature = Feature {
+    name: "LeaseCheckpointPersist",
+    flag: "experimental-enable-lease-checkpoint-persist",
+};
+const INITIAL_CHECK: Feature =
+    Feature { name: "InitialCorruptCheck", flag: "experimental-initial-corrupt-check" };
+const COMPACT_CHECK: Feature =
+    Feature { name: "CompactHashCheck", flag: "experimental-compact-hash-check-enabled" };
 
 /// The default of `--compact-hash-check-time`.
 const COMPACT_HASH_CHECK_US: u64 = 60_000_000;
@@ -28,14 +36,15 @@ fn gate(profile: Profile, given: &Given, wanted: &str) -> Option<bool> {
     gates.into_iter().rfind(|(name, _)| *name == wanted).map(|(_, on)| on)
 }
 
-pub(crate) fn is_enabled(profile: Profile, given: &Given, (name, flag): Feature) -> bool {
+pub(crate) fn is_enabled(profile: Profile, given: &Given, feature: Feature) -> bool {
+    let Feature { name, flag } = feature;
     let all = gate(profile, given, "AllAlpha").unwrap_or(false);
     gate(profile, given, name).unwrap_or_else(|| given.bool(flag, all))
 }
 
 /// Returns etcd's error for flags that contradict each other.
 pub(crate) fn check(profile: Profile, given: &Given) -> Result<(), String> {
-    for feature @ (name, flag) in
+    for feature @ Feature { name, flag } in
         [LEASE_CHECKPOINT, CHECKPOINT_PERSIST, INITIAL_CHECK, COMPACT_CHECK]
     {
         if given.has(flag) && gate(profile, given, name).is_some() {
@@ -56,7 +65,8 @@ pub(crate) fn check(profile: Profile, given: &Given) -> Result<(), String> {
     if is_enabled(profile, given, CHECKPOINT_PERSIST)
         && !is_enabled(profile, given, LEASE_CHECKPOINT)
     {
-        let ((persist_gate, persist_flag), (gate, flag)) = (CHECKPOINT_PERSIST, LEASE_CHECKPOINT);
+        let Feature { name: persist_gate, flag: persist_flag } = CHECKPOINT_PERSIST;
+        let Feature { name: gate, flag } = LEASE_CHECKPOINT;
         return Err(match profile >= Profile::V3_6 {
             true => format!(
                 "enabling feature gate {persist_gate} requires enabling feature gate {gate}"

@@ -20,7 +20,7 @@ pub async fn configure<'s>(
     env: &BTreeMap<String, String>,
 ) -> Result<(EtcdFlags, Log<'s>), Exit> {
     let read = |path: &str| system.files().read_file(path);
-    let flags = match EtcdFlags::parse_for((system.release(), system.host()), words, env, &read) {
+    let flags = match EtcdFlags::parse_for(system.release(), system.host(), words, env, &read) {
         Ok(flags) => flags,
         Err(error) => return Err(Exit(report(system, error).await?)),
     };

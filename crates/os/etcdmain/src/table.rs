@@ -306,7 +306,8 @@ mod tests {
             let parse = |line: &str| {
                 let words: Vec<String> = line.split_whitespace().map(String::from).collect();
                 EtcdFlags::parse_for(
-                    (release, crate::Host::Simulated),
+                    release,
+                    crate::Host::Simulated,
                     &words,
                     &BTreeMap::new(),
                     &|_| Err("unreadable".into()),

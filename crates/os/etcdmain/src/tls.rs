@@ -220,10 +220,10 @@ pub(crate) async fn warn(log: &Log<'_>, flags: &EtcdFlags) -> Result<(), Exit> {
     for (who, urls, tls) in listeners {
         for url in urls.iter().filter(|url| !is_secure(url)) {
             if !tls.is_empty() {
-                log.unused((who, url), false).await?;
+                log.unused(who, url, false).await?;
             }
             if tls.client_cert_auth {
-                log.unused((who, url), true).await?;
+                log.unused(who, url, true).await?;
             }
         }
     }
@@ -232,7 +232,7 @@ pub(crate) async fn warn(log: &Log<'_>, flags: &EtcdFlags) -> Result<(), Exit> {
 
 impl Log<'_> {
     /// Warns that the key files, or `--client-cert-auth`, are ignored on a plain HTTP URL.
-    async fn unused(&self, (who, url): (&str, &str), auth: bool) -> Result<(), Exit> {
+    async fn unused(&self, who: &str, url: &str, auth: bool) -> Result<(), Exit> {
         let is_peer = who == "peer";
         let flag = if is_peer { "--peer-client-cert-auth" } else { "--client-cert-auth" };
         if self.is_old() {
@@ -264,7 +264,7 @@ impl Log<'_> {
             }
         };
         let (name, url) = (format!("{who}-url"), json_string(url));
-        self.zap(("warn", false), &place, &text, &[(&name, url)]).await
+        self.zap("warn", false, &place, &text, &[(&name, url)]).await
     }
 }
 

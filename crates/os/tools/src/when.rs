@@ -152,23 +152,32 @@ fn weekday(word: &str) -> Option<i64> {
     found.or(full.iter().position(|name| *name == word)).map(|at| at as i64)
 }
 
-/// A unit of steps: months, days and microseconds.
-fn unit(word: &str) -> Option<(i64, i64, i64)> {
+/// The length of a unit in a relative date, such as the week in `2 weeks ago`.
+#[derive(Debug, Clone, Copy)]
+struct StepUnit {
+    months: i64,
+    days: i64,
+    us: i64,
+}
+
+/// Parses the name of a unit, singular or plural.
+fn unit(word: &str) -> Option<StepUnit> {
     Some(match word.strip_suffix('s').unwrap_or(word) {
-        "year" => (12, 0, 0),
-        "month" => (1, 0, 0),
-        "fortnight" => (0, 14, 0),
-        "week" => (0, 7, 0),
-        "day" => (0, 1, 0),
-        "hour" => (0, 0, 3_600 * SECOND_US),
-        "minute" | "min" => (0, 0, 60 * SECOND_US),
-        "second" | "sec" => (0, 0, SECOND_US),
+        "year" => StepUnit { months: 12, days: 0, us: 0 },
+        "month" => StepUnit { months: 1, days: 0, us: 0 },
+        "fortnight" => StepUnit { months: 0, days: 14, us: 0 },
+        "week" => StepUnit { months: 0, days: 7, us: 0 },
+        "day" => StepUnit { months: 0, days: 1, us: 0 },
+        "hour" => StepUnit { months: 0, days: 0, us: 3_600 * SECOND_US },
+        "minute" | "min" => StepUnit { months: 0, days: 0, us: 60 * SECOND_US },
+        "second" | "sec" => StepUnit { months: 0, days: 0, us: SECOND_US },
         _ => return None,
     })
 }
 
 impl When {
-    fn step(&mut self, count: i64, (months, days, us): (i64, i64, i64)) -> Option<()> {
+    fn step(&mut self, count: i64, unit: StepUnit) -> Option<()> {
+        let StepUnit { months, days, us } = unit;
         let step = (months.checked_mul(count)?, days.checked_mul(count)?, us.checked_mul(count)?);
         self.months = self.months.checked_add(step.0)?;
         self.days = self.days.checked_add(step.1)?;
@@ -238,12 +247,10 @@ impl When {
             }
             // 9 Jan 2024 and 9-Jan-2024 are read as 9 Jan.
             [Number(day, None), Word(word), rest @ ..] if month(word).is_some() => {
-                let place = (month(word)?, day.parse().ok()?);
-                Some(2 + self.dated(place, rest)?)
+                Some(2 + self.dated(month(word)?, day.parse().ok()?, rest)?)
             }
             [Word(word), Number(day, _), rest @ ..] if month(word).is_some() => {
-                let place = (month(word)?, day.parse().ok()?);
-                Some(2 + self.dated(place, rest)?)
+                Some(2 + self.dated(month(word)?, day.parse().ok()?, rest)?)
             }
             [Number(count, sign), Word(word), ..] if unit(word).is_some() => {
                 let count: i64 = count.parse().ok()?;
@@ -282,7 +289,7 @@ impl When {
 
     /// Records a day and month, with the year if one follows. Returns the number of tokens the year
     /// took.
-    fn dated(&mut self, (month, day): (i64, i64), rest: &[Token]) -> Option<usize> {
+    fn dated(&mut self, month: i64, day: i64, rest: &[Token]) -> Option<usize> {
         if let [Token::Number(year, _), after @ ..] = rest
             && year.len() == 4
             && !matches!(after.first(), Some(Token::Sign(':')))
@@ -309,8 +316,8 @@ impl When {
     fn word(&mut self, word: &str, rest: &[Token]) -> Option<usize> {
         match word {
             "now" | "today" => Some(1),
-            "yesterday" => self.step(-1, (0, 1, 0)).map(|()| 1),
-            "tomorrow" => self.step(1, (0, 1, 0)).map(|()| 1),
+            "yesterday" => self.step(-1, StepUnit { months: 0, days: 1, us: 0 }).map(|()| 1),
+            "tomorrow" => self.step(1, StepUnit { months: 0, days: 1, us: 0 }).map(|()| 1),
             "midnight" => {
                 self.time_us = Some(0);
                 Some(1)

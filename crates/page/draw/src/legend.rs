@@ -18,7 +18,7 @@ pub fn legend(language: &Language) -> Vec<Legend> {
     let size = Size { radius: 15.0, width: 0.0, lines: 0, has_log: false };
     let member = |look: Look| {
         let ring = look.has_timer().then(|| timer(at(0.0), size, 0.7)).into_iter().flatten();
-        ring.chain(disc(look, at(0.0), size, (0, 0))).collect()
+        ring.chain(disc(look, at(0.0), size, 0, 0)).collect()
     };
     let cells = |classes: [&str; 2], first: u64| {
         let cell = |class, index, x| log::entry_cell(class, index, Cell::around(at(x), 20.0, 20.0));

@@ -90,7 +90,7 @@ pub(crate) fn draw(member: &MemberView, cluster: &Cluster, context: &Context) ->
     if look.has_timer() && member.election_timeout_ticks > 0 {
         items.extend(timer(at, size, time_left(member, cluster, context)));
     }
-    items.extend(disc(look, at, size, (cluster.votes_for(member), cluster.voters().len())));
+    items.extend(disc(look, at, size, cluster.votes_for(member), cluster.voters().len()));
     // The machine's box already shows a name that is too long for the disc.
     let short = if *name == member.machine { "etcd".into() } else { initials(name) };
     items.extend(labels(&[name.clone(), short], (!view.starting).then_some(look), at, context));
@@ -108,7 +108,7 @@ pub(crate) fn draw(member: &MemberView, cluster: &Cluster, context: &Context) ->
 pub(crate) fn absent(peer: &PeerView, context: &Context) -> Option<Group> {
     let (layout, language) = (context.layout, context.language);
     let slot = layout.slot(&hex(peer.id))?;
-    let mut items = disc(Look::Unstarted, slot.at, layout.size, (0, 0));
+    let mut items = disc(Look::Unstarted, slot.at, layout.size, 0, 0);
     let look = if peer.learner { Look::Learner } else { Look::Unstarted };
     let name = peer_name(peer);
     let short = if peer.name.is_empty() { "?".into() } else { initials(&name) };
@@ -142,12 +142,7 @@ pub(crate) fn initials(name: &str) -> String {
 }
 
 /// The disc with the symbol in its upper part. A candidate's symbol is one dot per voter.
-pub(crate) fn disc(
-    look: Look,
-    at: Point,
-    size: Size,
-    (votes, voters): (usize, usize),
-) -> Vec<Item> {
+pub(crate) fn disc(look: Look, at: Point, size: Size, votes: usize, voters: usize) -> Vec<Item> {
     let mut items = vec![circle(format!("disc {}", look.class()), at, size.radius)];
     let top = Point { x: at.x, y: at.y - size.radius * if size.is_small() { 0.5 } else { 0.6 } };
     let unit = size.radius / 36.0;

@@ -52,7 +52,7 @@ fn text_stays_inside_a_chart_and_never_overlaps() {
         let metrics = metrics(members, range, end_s, 4 * MIB);
         for size in [(200.0, 54.0), (360.0, 110.0), (700.0, 300.0)] {
             for chart in Chart::ALL {
-                let plot = plot(&metrics, chart, size, ENGLISH);
+                let plot = plot(&metrics, chart, size.0, size.1, ENGLISH);
                 let boxes: Vec<_> = plot.items.iter().filter_map(|it| it.text_box()).collect();
                 assert!(!boxes.is_empty());
                 for (at, one) in boxes.iter().enumerate() {
@@ -69,7 +69,7 @@ fn text_stays_inside_a_chart_and_never_overlaps() {
 #[test]
 fn a_member_that_is_down_is_a_gap() {
     let metrics = metrics(3, Range::FiveMinutes, 75, 0);
-    let plot = plot(&metrics, Chart::Database, (300.0, 100.0), ENGLISH);
+    let plot = plot(&metrics, Chart::Database, 300.0, 100.0, ENGLISH);
     let pieces = |class| paths(&plot, class)[0].matches('M').count();
     assert_eq!((pieces("line series-0"), pieces("line series-1")), (2, 1));
     let readings = Chart::Database.readings(&metrics, Some(35), ENGLISH);
@@ -95,7 +95,7 @@ fn the_quota_is_drawn_only_when_the_database_is_near_it() {
         (0, 0, "3.0 MiB"),
     ] {
         let metrics = metrics(3, Range::FiveMinutes, 75, quota);
-        let plot = plot(&metrics, Chart::Database, (300.0, 100.0), ENGLISH);
+        let plot = plot(&metrics, Chart::Database, 300.0, 100.0, ENGLISH);
         assert_eq!(paths(&plot, "limit").len(), lines);
         assert_eq!(Chart::Database.summary(&metrics, ENGLISH), summary);
     }

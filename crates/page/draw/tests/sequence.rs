@@ -156,7 +156,7 @@ fn every_run_has_its_own_dot_and_runs_without_a_leader_count_in_percentiles() {
         assert_eq!(percentile(&runs, 50).is_some(), failures < 100);
         assert_eq!(percentile(&runs, 95), (failures == 0).then_some(1_820_000));
         for size in [(310.0, 220.0), (810.0, 340.0)] {
-            let plot = histogram(&runs, size, &Language::ENGLISH);
+            let plot = histogram(&runs, size.0, size.1, &Language::ENGLISH);
             assert_eq!(plot.dots.len(), 200);
             for (at, dot) in plot.dots.iter().enumerate() {
                 assert!(dot.y > 0.0 && dot.x < size.0);

@@ -33,7 +33,7 @@ impl World {
         // Ask only the peers in `--initial-cluster`, never a removed member that is unaware of its
         // removal.
         let urls = join::peer_urls(config);
-        let peer = urls.iter().find_map(|url| self.ask(time, actor, (Question::Members, 0), url));
+        let peer = urls.iter().find_map(|url| self.ask(time, actor, Question::Members, 0, url));
         let peer = peer.map(|at| &self.members[usize::from(at)]);
         if !joins {
             return join::check_not_bootstrapped(own_id, peer.map_or(&[], |peer| &peer.membership));
@@ -55,7 +55,8 @@ impl World {
         &mut self,
         time: Micros,
         actor: u16,
-        (question, peer): (Question, u64),
+        question: Question,
+        peer: u64,
         url: &str,
     ) -> Option<u16> {
         let error = match self.connect(actor, url) {
@@ -63,7 +64,7 @@ impl World {
                 None => return Some(at),
                 Some(fault) => {
                     let error = fault.dialer.clone();
-                    self.log_rejection(time, (actor, at), fault);
+                    self.log_rejection(time, actor, at, fault);
                     error
                 }
             },
@@ -155,7 +156,7 @@ impl World {
         question: Question,
         peer: &MemberInfo,
     ) -> Option<u16> {
-        peer.peer_urls.iter().find_map(|url| self.ask(time, actor, (question, peer.id), url))
+        peer.peer_urls.iter().find_map(|url| self.ask(time, actor, question, peer.id, url))
     }
 }
 

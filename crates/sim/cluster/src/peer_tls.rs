@@ -83,7 +83,7 @@ impl World {
             let said = format!("{dialer} {}", fault.dialer);
             if !link.said.contains(&said) {
                 link.said.push(said);
-                self.log_fault(time, (dialer, listener), fault);
+                self.log_fault(time, dialer, listener, fault);
             }
         }
         let is_up = link.is_up;
@@ -127,22 +127,17 @@ impl World {
         }
     }
 
-    pub(crate) fn log_fault(&mut self, time: Micros, (dialer, listener): (u16, u16), fault: Fault) {
+    pub(crate) fn log_fault(&mut self, time: Micros, dialer: u16, listener: u16, fault: Fault) {
         let peer = self.members[usize::from(listener)].id;
         if !fault.dialer.is_empty() {
             let error = fault.dialer.clone();
             self.notify_news(time, dialer, MemberNews::Unreachable { peer, error });
         }
-        self.log_rejection(time, (dialer, listener), fault);
+        self.log_rejection(time, dialer, listener, fault);
     }
 
     /// Logs the rejection on the listener's side.
-    pub(crate) fn log_rejection(
-        &mut self,
-        time: Micros,
-        (dialer, listener): (u16, u16),
-        fault: Fault,
-    ) {
+    pub(crate) fn log_rejection(&mut self, time: Micros, dialer: u16, listener: u16, fault: Fault) {
         if let Some(error) = fault.listener {
             // An ephemeral source port.
             let port = 32_768 + (time / 1_000 % 28_000) as u16;

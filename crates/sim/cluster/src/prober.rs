@@ -23,7 +23,7 @@ impl World {
                     self.notify_news(time, actor, MemberNews::Unreachable { peer, error })
                 }
                 Ok(at) => match self.dial(time, actor, at, &url) {
-                    Some(fault) => self.log_fault(time, (actor, at), fault),
+                    Some(fault) => self.log_fault(time, actor, at, fault),
                     None if self.in_different_clusters(actor, at) => {
                         self.log_cluster_id_mismatch(time, actor, at);
                     }

@@ -206,7 +206,7 @@ impl Recorder {
         changes
     }
 
-    fn message(&self, record: &Record, (from, to): (u16, u16)) -> Message {
+    fn message(&self, record: &Record, from: u16, to: u16) -> Message {
         let CallLabel { method, key_bytes, key, is_streamed } = record.call;
         let kept = usize::from(key_bytes).min(KEY_BYTES_MAX);
         let mut key = String::from_utf8_lossy(&key[..kept]).replace(char::is_control, "\u{fffd}");
@@ -294,8 +294,8 @@ impl World {
             partitions: partitions.collect(),
         };
         for record in records {
-            let Some(link) = link((record.from, record.to)) else { continue };
-            let mut message = recorder.message(record, link);
+            let Some((from, to)) = link((record.from, record.to)) else { continue };
+            let mut message = recorder.message(record, from, to);
             message.is_lost |= is_undeliverable(&sequence, &message);
             sequence.messages.push(message);
         }

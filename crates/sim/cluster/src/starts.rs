@@ -39,7 +39,7 @@ impl World {
         start: MemberStart,
     ) {
         if let Err(end) = self.try_start_member(time, host, process, start) {
-            self.notify_end(time, (host, process), end);
+            self.notify_end(time, host, process, end);
         }
     }
 
@@ -231,12 +231,12 @@ impl World {
 
     /// Notifies the owning program that its member has ended.
     pub(crate) fn notify_owner(&mut self, time: Micros, actor: u16, end: MemberEnd) {
-        if let Some(owner) = self.members[usize::from(actor)].owner.take() {
-            self.notify_end(time, owner, end);
+        if let Some((host, process)) = self.members[usize::from(actor)].owner.take() {
+            self.notify_end(time, host, process, end);
         }
     }
 
-    fn notify_end(&mut self, time: Micros, (host, process): (u16, u64), end: MemberEnd) {
+    fn notify_end(&mut self, time: Micros, host: u16, process: u64, end: MemberEnd) {
         let at = time + self.options.network.latency_us;
         let input = HostInput::MemberEnded { process, end };
         self.queue.push(at, Some(ActorId::Host(host)), Event::Host(input));

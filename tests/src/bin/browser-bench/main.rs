@@ -135,15 +135,15 @@ fn free_running(lab: &Lab) {
 }
 
 fn loads(lab: &Lab, loads: &[(LoadKind, u32)]) {
-    for mode in MODES {
+    for (query, mode) in MODES {
         for (kind, in_flight) in loads {
-            load(lab, mode, *kind, *in_flight);
+            load(lab, query, mode, *kind, *in_flight);
         }
     }
 }
 
 /// Measures a load in a fresh page, so that memory used by earlier loads does not affect it.
-fn load(lab: &Lab, (query, mode): (&str, &str), kind: LoadKind, in_flight: u32) {
+fn load(lab: &Lab, query: &str, mode: &str, kind: LoadKind, in_flight: u32) {
     lab.open(query);
     let load = kind.as_str();
     let call = format!(

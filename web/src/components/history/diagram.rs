@@ -15,7 +15,8 @@ pub(super) type Selection = (Vec<u8>, i64);
 pub(super) fn diagram_view(
     report: &Report,
     diagram: &Diagram,
-    (width, scale): (f64, f64),
+    width: f64,
+    scale: f64,
     at: Option<(usize, usize)>,
     select: &Callback<Option<Selection>>,
 ) -> Html {

@@ -83,7 +83,11 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
     let version = version.filter(|(key, it)| selected == Some((key.clone(), it.mod_revision)));
     use_effect_with((selected.clone(), version.is_some()), {
         let area = area.clone();
-        move |_| row.zip(area.cast()).into_iter().for_each(|(row, it)| reveal(&it, row, scale))
+        move |_| {
+            row.zip(area.cast())
+                .into_iter()
+                .for_each(|((top, height), it)| reveal(&it, top, height, scale))
+        }
     });
     let onkeydown = {
         let (diagram, select, has_selection) =
@@ -152,7 +156,7 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
             >
                 <div>
                     if let Some(report) = shown.filter(|it| it.keys.len() + it.watchers.len() > 0) {
-                        { diagram_view(report, &diagram, (width, scale), at, &select) }
+                        { diagram_view(report, &diagram, width, scale, at, &select) }
                     }
                 </div>
                 { shown.map(parts::leases) }
@@ -168,7 +172,7 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
 }
 
 /// Scrolls a row into the part of the area that the header does not cover.
-fn reveal(area: &Element, (top, height): (f64, f64), scale: f64) {
+fn reveal(area: &Element, top: f64, height: f64, scale: f64) {
     let lowest = ((top + height + HEADER_HEIGHT) * scale) as i32 - area.client_height();
     area.set_scroll_top(area.scroll_top().max(lowest).min((top * scale) as i32));
 }

@@ -93,7 +93,9 @@ pub(crate) fn LibraryPage(props: &Props) -> Html {
             <h2 class="unseen" tabindex="-1" data-testid="lesson-title">{ say("Library") }</h2>
             <div class="library-head">
                 <div class="library-tabs" role="group" aria-label={say("Library")}>
-                    { for CATEGORIES.map(|category| tab(props, category, is_searching)) }
+                    { for CATEGORIES.map(|(category, testid)| {
+                        tab(props, category, testid, is_searching)
+                    }) }
                 </div>
                 <div class="library-filters">{ filters }</div>
                 { search_field(props) }
@@ -117,7 +119,7 @@ fn title(category: Category) -> AttrValue {
     })
 }
 
-fn tab(props: &Props, (category, testid): (Category, &'static str), is_searching: bool) -> Html {
+fn tab(props: &Props, category: Category, testid: &'static str, is_searching: bool) -> Html {
     let pressed = (props.library.category == category && !is_searching).to_string();
     let onclick = does(&props.lab, move |lab| lab.library_open(category, None));
     html! { <button key={testid} aria-pressed={pressed} data-testid={testid} {onclick}>{ title(category) }</button> }

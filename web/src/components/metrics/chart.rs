@@ -25,7 +25,7 @@ pub(super) fn ChartView(props: &Props) -> Html {
     let (width, height) = use_size(&area);
     let size = (f64::from(width), f64::from(height));
     let plot = use_memo((Rc::clone(metrics), size, language), |(metrics, size, language)| {
-        plot(metrics, chart, *size, language)
+        plot(metrics, chart, size.0, size.1, language)
     });
     let (axis, end_s, step_s) = (plot.axis, metrics.end_s, metrics.range.step_s());
     let cursor = props.cursor.map(|(_, second)| second.max(axis.start_s).min(end_s));

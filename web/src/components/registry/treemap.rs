@@ -44,7 +44,7 @@ pub(super) fn Treemap(Props { explorer: handle, status, on_switch, is_large }: &
         use_memo((Rc::as_ptr(&handle.state), explorer.map_version), |_| shares(&explorer));
     let tiles =
         use_memo((aggregated.0.clone(), width, height, present()), |(shares, .., language)| {
-            shares.tiles((width.into(), height.into()), language)
+            shares.tiles(width.into(), height.into(), language)
         });
     let totals = aggregated.1;
     let summary = fill(

@@ -262,14 +262,14 @@ fn Row(props: &RowProps) -> Html {
                 { verb_label(write.deed) }
                 <span class="write-key" translate="no"><span class="muted">{ directory }</span><wbr />{ name }</span>
                 <span class="write-request" translate="no">{ short_request(&write.request) }</span>
-                { for props.timeline.map(|timeline| timing(write, timeline)) }
+                { for props.timeline.map(|(start_us, end_us)| timing(write, start_us, end_us)) }
             </button>
         </li>
     }
 }
 
 /// The write's place on the timeline of its command, and its delay.
-fn timing(write: &WriteView, (start_us, end_us): (u64, u64)) -> Html {
+fn timing(write: &WriteView, start_us: u64, end_us: u64) -> Html {
     let delay_us = write.written_us.saturating_sub(start_us);
     let x =
         AttrValue::from(format!("{}%", delay_us * 100 / end_us.saturating_sub(start_us).max(1)));

@@ -167,7 +167,7 @@ fn Plot(props: &PlotProps) -> Html {
     let area = use_node_ref();
     let (width, height) = use_size(&area);
     let plot =
-        histogram(&experiment.runs, (width.max(200).into(), height.max(150).into()), &present());
+        histogram(&experiment.runs, width.max(200).into(), height.max(150).into(), &present());
     let selected = use_state_eq(|| None::<usize>);
     let at = plot.dots.iter().position(|dot| Some(dot.run) == *selected);
     let open = {

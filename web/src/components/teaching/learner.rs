@@ -103,7 +103,10 @@ fn sheet(props: &Props, active: &Active, course: &Course, submission: &Submissio
     html! {
         <div key="sheet" class="assignment">
             <ol class="assignment-items">
-                { for items.map(|(at, (item, result))| row(lab, active, course, (at, item, result), next == Some(at))) }
+                { for items.map(|(at, (item, result))| {
+                    let entry = CourseEntry { index: at, item, result };
+                    row(lab, active, course, entry, next == Some(at))
+                }) }
             </ol>
             <div hidden={is_exam || work.started_ms.is_none()}>{ legend() }</div>
             <p class="callout">{ note }</p>
@@ -121,13 +124,21 @@ fn sheet(props: &Props, active: &Active, course: &Course, submission: &Submissio
     }
 }
 
+/// An item of a course, with its position and the learner's result.
+struct CourseEntry<'a> {
+    index: usize,
+    item: &'a Item,
+    result: &'a ItemResult,
+}
+
 fn row(
     lab: &LabHandle,
     active: &Active,
     course: &Course,
-    (at, item, result): (usize, &Item, &ItemResult),
+    entry: CourseEntry<'_>,
     is_next: bool,
 ) -> Html {
+    let CourseEntry { index: at, item, result } = entry;
     let (work, found) = (&active.work, course.find(item));
     let kind = say(match item {
         Item::Lesson(_) => "Lesson",

@@ -42,7 +42,7 @@ impl Client<'_> {
             fields.push(("attempt", attempt.to_string()));
         }
         fields.push(("error", log_string(&status.to_string())));
-        let line = json_line("warn", &time, (logger, &caller), text, &fields);
+        let line = json_line("warn", &time, logger, &caller, text, &fields);
         self.system.print(true, line.as_bytes());
     }
 

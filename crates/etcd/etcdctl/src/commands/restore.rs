@@ -198,7 +198,7 @@ fn log_members(invocation: &Invocation<'_>, restored: &Restored) {
 fn log(invocation: &Invocation<'_>, place: &str, message: &str, fields: Fields<'_>) {
     let wall_us = invocation.system.wall_us();
     invocation.stderr(if invocation.profile() <= Profile::V3_4 {
-        json_line("info", &seconds(wall_us), ("", place), message, fields)
+        json_line("info", &seconds(wall_us), "", place, message, fields)
     } else {
         console_line(wall_us, "info", place, message, fields)
     });

@@ -156,7 +156,7 @@ impl<'i> Log<'i> {
         let wall_us = self.invocation.system.wall_us();
         let time = if self.is_new() { string(&iso8601_us(wall_us)) } else { seconds(wall_us) };
         let caller = format!("snapshot/v3_snapshot.go:{line}");
-        self.invocation.stderr(json_line("info", &time, ("", &caller), message, fields));
+        self.invocation.stderr(json_line("info", &time, "", &caller, message, fields));
     }
 
     /// A line of the client library.
@@ -173,7 +173,7 @@ impl<'i> Log<'i> {
             let time = if self.is_new() { string(&iso8601_us(wall_us)) } else { seconds(wall_us) };
             (time, "client", format!("v3/maintenance.go:{line}"))
         };
-        self.invocation.stderr(json_line("info", &time, (logger, &caller), message, &[]));
+        self.invocation.stderr(json_line("info", &time, logger, &caller, message, &[]));
     }
 
     /// A duration: seconds up to 3.4, a phrase such as "2 seconds ago" in 3.5, and later `12.5ms`.

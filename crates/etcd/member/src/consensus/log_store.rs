@@ -34,7 +34,8 @@ impl LogStore {
     pub(super) fn recovered(
         hard_state: HardState,
         conf_state: ConfState,
-        (offset, offset_term): (u64, u64),
+        offset: u64,
+        offset_term: u64,
         entries: Vec<Entry>,
     ) -> Self {
         for (position, entry) in entries.iter().enumerate() {

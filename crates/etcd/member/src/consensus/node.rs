@@ -114,7 +114,8 @@ impl Node {
                 raft.id,
                 raft.term,
                 raft.state,
-                (self.election_ticks, self.spread_ticks),
+                self.election_ticks,
+                self.spread_ticks,
             );
             self.steered = (raft.term, raft.state, ticks);
         }
@@ -407,7 +408,8 @@ fn election_timeout_ticks(
     id: u64,
     term: u64,
     role: StateRole,
-    (low, spread): (u64, u64),
+    low: u64,
+    spread: u64,
 ) -> usize {
     let role = match role {
         StateRole::Follower => 0,

@@ -98,8 +98,7 @@ fn begin(config: &MemberConfig, owner: Owner, entries: &[Entry]) -> RecoveredLog
     let commit = entries.len() as u64;
     let hard_state = HardState { term: commit.min(1), commit, ..HardState::default() };
     let (wal, create) = Wal::create(owner.encode(), entries, &hard_state, config.wal_segment_bytes);
-    let log =
-        LogStore::recovered(hard_state.clone(), ConfState::default(), (0, 0), entries.to_vec());
+    let log = LogStore::recovered(hard_state.clone(), ConfState::default(), 0, 0, entries.to_vec());
     let (snapshots, disk_ops) = (Vec::new(), vec![create]);
     RecoveredLog {
         owner,
@@ -162,7 +161,7 @@ fn restart(config: &MemberConfig, dir: &DataDir<'_>) -> Result<RecoveredLog, Str
         entries.extend(alone);
         disk_ops.extend(wal.write(bytes, true));
     }
-    let log = LogStore::recovered(hard_state.clone(), conf_state, start, entries);
+    let log = LogStore::recovered(hard_state.clone(), conf_state, start.0, start.1, entries);
     let snapshots = dir.snapshots().into_iter().map(String::from).collect();
     let recorded = found.snapshots.iter().map(|record| record.index);
     let recorded_snapshot = recorded.filter(|index| *index <= hard_state.commit).max().unwrap_or(0);

@@ -216,7 +216,7 @@ impl Running {
     fn install(&mut self, now: Micros, snapshot: &Received) {
         let Received { index, agreed, db } = snapshot;
         let applied = self.state.applied();
-        if let Err(reason) = self.state.install(&self.config, *index, (agreed, db)) {
+        if let Err(reason) = self.state.install(&self.config, *index, agreed, db) {
             return self.out.fail(FatalKind::Snapshot, reason);
         }
         if let Err(reason) = self.check_version() {

@@ -174,8 +174,9 @@ impl Running {
         if config.profile >= Profile::V3_7 && found.recorded_snapshot > found.snapshot().0 {
             State::check_backend(&dir, found.recorded_snapshot).map_err(recovery_error)?;
         }
+        let (snapshot_index, snapshot_data) = found.snapshot();
         let (state, db) =
-            State::recover(&config, &dir, found.snapshot()).map_err(recovery_error)?;
+            State::recover(&config, &dir, snapshot_index, snapshot_data).map_err(recovery_error)?;
         let services = Services::new(&config, now).map_err(config_error)?;
         let mut outputs = vec![Output::Trace(found.started())];
         let ops: Vec<_> = db.into_iter().chain(std::mem::take(&mut found.disk_ops)).collect();
@@ -420,7 +421,7 @@ impl Running {
         let (services, mut ctx) = self.services(now);
         match PeerMessage::decode(bytes) {
             Some(PeerMessage::Ask { number, method, body }) => {
-                services.peer_asks(&mut ctx, (from, number), &method, &body);
+                services.peer_asks(&mut ctx, from, number, &method, &body);
             }
             Some(PeerMessage::Answer { number, result }) => {
                 services.peer_answers(&mut ctx, number, result);
@@ -438,10 +439,10 @@ impl Running {
                 }
             }
             Some(PeerMessage::HashRequest { number, revision }) => {
-                services.corruption.peer_asks(&mut ctx, (from, number), revision);
+                services.corruption.peer_asks(&mut ctx, from, number, revision);
             }
             Some(PeerMessage::HashResponse { number, hash }) => {
-                services.corruption.peer_answers(&mut ctx, (from, number), hash);
+                services.corruption.peer_answers(&mut ctx, from, number, hash);
             }
             Some(PeerMessage::Gone) => {
                 self.removed_stop_us.get_or_insert(now);

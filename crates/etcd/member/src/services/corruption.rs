@@ -111,7 +111,8 @@ impl CorruptionChecker {
     pub(crate) fn peer_asks(
         &self,
         ctx: &mut ServiceContext<'_>,
-        (peer, number): (u64, u64),
+        peer: u64,
+        number: u64,
         revision: i64,
     ) {
         // A member that has not passed its own check does not serve its peers yet.
@@ -129,7 +130,8 @@ impl CorruptionChecker {
     pub(crate) fn peer_answers(
         &mut self,
         ctx: &mut ServiceContext<'_>,
-        (peer, number): (u64, u64),
+        peer: u64,
+        number: u64,
         hash: Option<PeerHash>,
     ) {
         let round =

@@ -441,7 +441,8 @@ impl Services {
     pub(crate) fn peer_asks(
         &mut self,
         ctx: &mut ServiceContext<'_>,
-        (peer, number): (u64, u64),
+        peer: u64,
+        number: u64,
         method: &str,
         body: &[u8],
     ) {

@@ -72,7 +72,8 @@ impl Tls {
     fn hello(
         &mut self,
         ctx: &ServiceContext<'_>,
-        (call, connection): (CallId, Connection),
+        call: CallId,
+        connection: Connection,
         hello: &[u8],
     ) -> Result<Bytes, Failure> {
         if let Some(error) = &self.load_error {
@@ -161,12 +162,12 @@ impl Listeners {
         let connection = metadata.connection;
         let result = match self.of(connection) {
             None => Err(None),
-            Some(tls) if method == HELLO => tls.hello(ctx, (call, connection), request),
+            Some(tls) if method == HELLO => tls.hello(ctx, call, connection, request),
             Some(tls) => tls.finished(ctx, request),
         };
         let result = result.map_err(|failure| {
             let Some(rejection) = failure else { return closed() };
-            log_rejection(ctx, (call, connection), &rejection.error);
+            log_rejection(ctx, call, connection, &rejection.error);
             alert(&format!("tls: {}", rejection.alert))
         });
         ctx.reply(call, result);
@@ -179,7 +180,7 @@ impl Listeners {
             for (_, it) in
                 tls.greeted.extract_if(.., |_, it| it.since_us + ABANDONED_AFTER_US <= now)
             {
-                log_rejection(ctx, (it.call, it.connection), "remote error: tls: bad certificate");
+                log_rejection(ctx, it.call, it.connection, "remote error: tls: bad certificate");
             }
         }
     }
@@ -200,7 +201,7 @@ impl Listeners {
             (Some(tls), Some(session)) => tls.sessions.who(session).cloned(),
             (Some(_), None) => {
                 let error = "tls: first record does not look like a TLS handshake";
-                log_rejection(ctx, (call, connection), error);
+                log_rejection(ctx, call, connection, error);
                 None
             }
         };
@@ -217,11 +218,7 @@ impl Listeners {
     }
 }
 
-fn log_rejection(
-    ctx: &mut ServiceContext<'_>,
-    (call, connection): (CallId, Connection),
-    error: &str,
-) {
+fn log_rejection(ctx: &mut ServiceContext<'_>, call: CallId, connection: Connection, error: &str) {
     let Some(ip) = connection.remote else { return };
     let message = match connection.listener {
         Listener::Peers => LogMessage::PeerRejected,

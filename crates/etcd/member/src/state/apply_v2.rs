@@ -10,7 +10,7 @@ use std::sync::Arc;
 use proto::Profile;
 use proto::etcdserverpb::Request;
 use proto::membershippb::Attributes;
-use v2store::{Code, Error, Event, TtlOptionSet};
+use v2store::{Code, Error, Event, Precondition, TtlOptionSet};
 
 use super::State;
 use super::attributes::{
@@ -28,8 +28,12 @@ const PERMANENT: TtlOptionSet = TtlOptionSet { expire_ns: None, refresh: false }
 impl State {
     /// Applies one v2 request.
     pub(crate) fn apply_v2(&mut self, request: &Request, unix_ns: i64) -> Applied {
-        let (path, prev) = (&request.path, (request.prev_value.as_str(), request.prev_index));
-        let compares = prev != ("", 0);
+        let path = &request.path;
+        let prev = Precondition {
+            prev_value: request.prev_value.as_str(),
+            prev_index: request.prev_index,
+        };
+        let compares = !prev.prev_value.is_empty() || prev.prev_index != 0;
         let (store, value) = (&mut self.v2, request.val.as_str());
         let event = match request.method.as_str() {
             "POST" => store.create(path, request.dir, value, true, ttl(request), unix_ns)?,

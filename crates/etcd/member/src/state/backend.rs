@@ -16,8 +16,8 @@ use super::alarms::Alarms;
 use super::commit::{DbFile, Written};
 use super::position::{CONSISTENT_INDEX, STORAGE_VERSION};
 use super::{
-    FINISHED_COMPACT_REV, LogPosition, Membership, Pairs, SCHEDULED_COMPACT_REV, State, patches,
-    rules,
+    FINISHED_COMPACT_REV, LogPosition, Membership, Pairs, SCHEDULED_COMPACT_REV, State, StateParts,
+    patches, rules,
 };
 use crate::order;
 use crate::{MemberConfig, PlantedBug, limits};
@@ -168,7 +168,7 @@ impl State {
             let found = members.iter().find(|(known, _)| *known == name);
             found.map_or(&[], |(_, pairs)| pairs)
         })?;
-        let parts = (store, lessor, auth, membership, alarms);
+        let parts = StateParts { store, lessor, auth, membership, alarms };
         let version = value(&meta, STORAGE_VERSION);
         let storage_version = version.map(|text| String::from_utf8_lossy(&text).into_owned());
         Ok(State { storage_version, ..State::of_parts(parts, index_of(&db)?, config) })

@@ -56,6 +56,15 @@ pub(crate) use request::{decode, label, request_id};
 /// Keys and values of one bucket, in order of keys.
 type Pairs = Vec<(Vec<u8>, Vec<u8>)>;
 
+/// The components of a [`State`], either empty or loaded from the backend.
+struct StateParts {
+    store: Store,
+    lessor: Lessor,
+    auth: auth::AuthStore,
+    membership: Membership,
+    alarms: Alarms,
+}
+
 /// The replicated state of one member.
 pub(crate) struct State {
     store: Store,
@@ -132,27 +141,18 @@ fn patches(profile: Profile) -> auth::Patches {
 impl State {
     /// The empty state before the first entry.
     pub(crate) fn new(config: &MemberConfig) -> Self {
-        let parts = (
-            Store::with_rules(rules(config)),
-            Lessor::new(config.lease_ttl_s_min()),
-            auth::AuthStore::default().with_patches(patches(config.profile)),
-            Membership::default(),
-            Alarms::default(),
-        );
+        let parts = StateParts {
+            store: Store::with_rules(rules(config)),
+            lessor: Lessor::new(config.lease_ttl_s_min()),
+            auth: auth::AuthStore::default().with_patches(patches(config.profile)),
+            membership: Membership::default(),
+            alarms: Alarms::default(),
+        };
         State::of_parts(parts, 0, config)
     }
 
-    fn of_parts(
-        (store, lessor, auth, membership, alarms): (
-            Store,
-            Lessor,
-            auth::AuthStore,
-            Membership,
-            Alarms,
-        ),
-        backend_index: u64,
-        config: &MemberConfig,
-    ) -> Self {
+    fn of_parts(parts: StateParts, backend_index: u64, config: &MemberConfig) -> Self {
+        let StateParts { store, lessor, auth, membership, alarms } = parts;
         let mut lessor = with_checkpoints(lessor, config);
         store.attach_leases(&mut lessor);
         State {
@@ -180,7 +180,8 @@ impl State {
     pub(crate) fn recover(
         config: &MemberConfig,
         dir: &DataDir<'_>,
-        (index, agreed): (u64, &[u8]),
+        index: u64,
+        agreed: &[u8],
     ) -> Result<(State, Option<DiskOp>), String> {
         let (db, renamed) =
             dir.db(index, |file| backend::consistent_index(file, config.planted))?;
@@ -224,7 +225,8 @@ impl State {
         &mut self,
         config: &MemberConfig,
         index: u64,
-        (agreed, db): (&[u8], &Bytes),
+        agreed: &[u8],
+        db: &Bytes,
     ) -> Result<(), String> {
         let mut state = State::from_db(db, config)?;
         state.recover_v2(agreed)?;

@@ -98,7 +98,8 @@ impl Outbox {
         &mut self,
         (stream, watch_id): WatcherId,
         last: Option<Position>,
-        (rev, events): (i64, &[usize]),
+        rev: i64,
+        events: &[usize],
     ) -> Position {
         let WatchResponses { events: all, responses } = &mut self.waiting;
         let size_bytes = events.iter().map(|at| size_bytes(&all[*at])).sum();

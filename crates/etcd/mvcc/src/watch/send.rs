@@ -41,7 +41,7 @@ impl WatchHub {
             }
             if !events.is_empty() {
                 watcher.idle = false;
-                let position = self.out.push_shared(who, watcher.last_response, (rev, &events));
+                let position = self.out.push_shared(who, watcher.last_response, rev, &events);
                 watcher.last_response = Some(position);
             }
         }

@@ -92,10 +92,10 @@ pub(crate) async fn auger(process: Process) -> ToolResult {
             process.out(help::ROOT).await?;
             Ok(0)
         }
-        "decode" => run(&process, &rest, DECODE, (help::DECODE_ABOUT, help::DECODE), decode).await,
-        "encode" => run(&process, &rest, ENCODE, (help::ENCODE_ABOUT, help::ENCODE), encode).await,
-        "analyze" => run(&process, &rest, ANALYZE, ("", help::ANALYZE), database::analyze).await,
-        "extract" => run(&process, &rest, EXTRACT, ("", help::EXTRACT), database::extract).await,
+        "decode" => run(&process, &rest, DECODE, help::DECODE_ABOUT, help::DECODE, decode).await,
+        "encode" => run(&process, &rest, ENCODE, help::ENCODE_ABOUT, help::ENCODE, encode).await,
+        "analyze" => run(&process, &rest, ANALYZE, "", help::ANALYZE, database::analyze).await,
+        "extract" => run(&process, &rest, EXTRACT, "", help::EXTRACT, database::extract).await,
         name if COMMANDS.contains(&(name, false)) => {
             process.fail(1, format!("{name} is not in this lab")).await
         }
@@ -113,7 +113,8 @@ async fn run(
     process: &Process,
     words: &[String],
     specs: &'static [Spec],
-    (about, usage): (&str, &str),
+    about: &str,
+    usage: &str,
     work: Run,
 ) -> ToolResult {
     let mut flags = FlagSet::default();

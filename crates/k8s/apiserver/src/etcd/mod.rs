@@ -260,7 +260,7 @@ impl Etcd {
         let answer = client.call(method::kv::TXN, request).await;
         self.note(&answer).await;
         let answer = answer?;
-        self.audit.wrote(&self.settings.prefix, request, &answer, (sent_us, self.kernel.now_us()));
+        self.audit.wrote(&self.settings.prefix, request, &answer, sent_us, self.kernel.now_us());
         Ok(answer)
     }
 

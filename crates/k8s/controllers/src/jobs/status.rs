@@ -12,14 +12,28 @@ use super::{INDEX, is_tracked};
 use crate::replicasets::{has_ended, is_active, is_ready};
 
 /// The interim condition that decides a job's outcome, with its reason and message.
-type Verdict = (&'static str, &'static str, &'static str);
+#[derive(Debug, Clone, Copy)]
+struct Verdict {
+    kind: &'static str,
+    reason: &'static str,
+    message: &'static str,
+}
 
-const REACHED: Verdict =
-    ("SuccessCriteriaMet", "CompletionsReached", "Reached expected number of succeeded pods");
-const TOO_OFTEN: Verdict =
-    ("FailureTarget", "BackoffLimitExceeded", "Job has reached the specified backoff limit");
-const TOO_LATE: Verdict =
-    ("FailureTarget", "DeadlineExceeded", "Job was active longer than specified deadline");
+const REACHED: Verdict = Verdict {
+    kind: "SuccessCriteriaMet",
+    reason: "CompletionsReached",
+    message: "Reached expected number of succeeded pods",
+};
+const TOO_OFTEN: Verdict = Verdict {
+    kind: "FailureTarget",
+    reason: "BackoffLimitExceeded",
+    message: "Job has reached the specified backoff limit",
+};
+const TOO_LATE: Verdict = Verdict {
+    kind: "FailureTarget",
+    reason: "DeadlineExceeded",
+    message: "Job was active longer than specified deadline",
+};
 
 /// Counts of finished pods.
 #[derive(Debug)]
@@ -161,11 +175,17 @@ pub(super) fn next(job: &Value, pods: &[Rc<Value>], now_s: i64) -> Value {
     decide(job, pods, &tally, &mut status, active, now_s);
     match is_set(&status, "Suspended") {
         false if is_suspended => {
-            let text = ("Suspended", "JobSuspended", "Job suspended");
+            let text =
+                Verdict { kind: "Suspended", reason: "JobSuspended", message: "Job suspended" };
             add(&mut status, text, "True", &now);
         }
         true if !is_suspended => {
-            add(&mut status, ("Suspended", "JobResumed", "Job resumed"), "False", &now);
+            add(
+                &mut status,
+                Verdict { kind: "Suspended", reason: "JobResumed", message: "Job resumed" },
+                "False",
+                &now,
+            );
             status["startTime"] = now.clone().into();
         }
         _ => {}
@@ -234,7 +254,8 @@ fn set_counted(status: &mut Value, field: &str, more: u64) {
     set(status, field, number);
 }
 
-fn add(status: &mut Value, (kind, reason, message): Verdict, is_true: &str, now: &str) {
+fn add(status: &mut Value, verdict: Verdict, is_true: &str, now: &str) {
+    let Verdict { kind, reason, message } = verdict;
     let mut all = status["conditions"].items().to_vec();
     all.retain(|it| it["type"] != kind);
     all.push(json!({
@@ -253,7 +274,7 @@ fn decide(
     active: usize,
     now_s: i64,
 ) {
-    if is_set(status, REACHED.0) || is_set(status, TOO_OFTEN.0) {
+    if is_set(status, REACHED.kind) || is_set(status, TOO_OFTEN.kind) {
         return;
     }
     let spec = &job["spec"];

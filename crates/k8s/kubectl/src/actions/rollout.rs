@@ -145,7 +145,7 @@ async fn roll_back(
         return Ok(format!("skipped rollback (current template already matches revision {to})"));
     }
     if let Some(patch) = patch {
-        return restore(context, target, to, dry_run, (&patch, "strategic-merge-patch")).await;
+        return restore(context, target, to, dry_run, &patch, "strategic-merge-patch").await;
     }
     if let Some(labels) = at(&mut set, &["spec", "template", "metadata", "labels"]).as_object_mut()
     {
@@ -166,7 +166,7 @@ async fn roll_back(
         {"op": "replace", "path": "/spec/template", "value": set["spec"]["template"]},
         {"op": "replace", "path": "/metadata/annotations", "value": annotations},
     ]);
-    restore(context, target, to, dry_run, (&patch, "json-patch")).await
+    restore(context, target, to, dry_run, &patch, "json-patch").await
 }
 
 async fn restore(
@@ -174,7 +174,8 @@ async fn restore(
     target: &Target,
     to: i64,
     dry_run: DryRun,
-    (patch, way): (&Value, &str),
+    patch: &Value,
+    way: &str,
 ) -> Outcome<String> {
     let query = query(&[("dryRun", if dry_run == DryRun::Server { "All" } else { "" })]);
     let mut request = Request::with("PATCH", format!("{}{query}", target.path()), patch);

@@ -175,7 +175,7 @@ impl Connection {
     ) -> Outcome {
         let url = format!("{}{}", self.server.url, self.target(request));
         let took_us = self.process.kernel.now_us() - since_us;
-        Ok(self.trace.response(&self.process, (request.method, &url), response, took_us).await?)
+        Ok(self.trace.response(&self.process, request.method, &url, response, took_us).await?)
     }
 
     fn http(&self, request: &Request) -> Http {

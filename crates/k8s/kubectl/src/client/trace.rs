@@ -61,7 +61,8 @@ impl Trace {
     pub(super) async fn response(
         self,
         process: &Process,
-        (method, url): (&str, &str),
+        method: &str,
+        url: &str,
         response: Option<&Response>,
         took_us: u64,
     ) -> Result<(), Exit> {

@@ -13,19 +13,14 @@ use crate::requested::{Rules, find_words};
 use apimachinery::place::at;
 
 pub(super) async fn approve(context: &Context) -> Outcome {
-    judge(context, ("Approved", "Denied"), "KubectlApprove", "approved").await
+    judge(context, "Approved", "Denied", "KubectlApprove", "approved").await
 }
 
 pub(super) async fn deny(context: &Context) -> Outcome {
-    judge(context, ("Denied", "Approved"), "KubectlDeny", "denied").await
+    judge(context, "Denied", "Approved", "KubectlDeny", "denied").await
 }
 
-async fn judge(
-    context: &Context,
-    (wanted, other): (&str, &str),
-    reason: &str,
-    done: &str,
-) -> Outcome {
+async fn judge(context: &Context, wanted: &str, other: &str, reason: &str, done: &str) -> Outcome {
     if context.words.is_empty() && !crate::manifests::are_given(context) {
         return Err("one or more CSRs must be specified as <name> or -f <filename>".into());
     }

@@ -84,7 +84,7 @@ pub(super) const ROLE_BINDING: Generator = Generator {
             _ => None,
         };
         let (kind, role) = role.ok_or("exactly one of clusterrole or role must be specified")?;
-        binding("RoleBinding", metadata(name, asked.namespace), (kind, role), asked)
+        binding("RoleBinding", metadata(name, asked.namespace), kind, role, asked)
     },
 };
 
@@ -100,11 +100,11 @@ pub(super) const CLUSTER_ROLE_BINDING: Generator = Generator {
         SERVICE_ACCOUNT,
     ],
     make: |asked| {
-        let role = ("ClusterRole", asked.flags.text("clusterrole"));
         binding(
             "ClusterRoleBinding",
             metadata(name(asked, CLUSTER_ROLE_BINDING.name)?, None),
-            role,
+            "ClusterRole",
+            asked.flags.text("clusterrole"),
             asked,
         )
     },
@@ -113,7 +113,8 @@ pub(super) const CLUSTER_ROLE_BINDING: Generator = Generator {
 fn binding(
     kind: &str,
     metadata: Value,
-    (role_kind, role): (&str, &str),
+    role_kind: &str,
+    role: &str,
     asked: &GeneratorArgs<'_>,
 ) -> Result<Vec<Value>, String> {
     let mut subjects = Vec::new();

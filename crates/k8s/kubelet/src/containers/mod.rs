@@ -109,7 +109,9 @@ impl Runtime {
         &self,
         kernel: &dyn Kernel,
         node: &str,
-        (namespace, name, uid): (&str, &str, &str),
+        namespace: &str,
+        name: &str,
+        uid: &str,
         bell: Rc<Bell>,
     ) -> Rc<Sandbox> {
         let sandbox = Rc::new(Sandbox {

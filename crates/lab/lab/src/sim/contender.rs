@@ -114,10 +114,10 @@ impl Contender {
         &mut self,
         now: Micros,
         state: State,
-        request: (&str, Bytes),
+        method: &str,
+        request: Bytes,
         ctx: &mut AgentContext<'_>,
     ) {
-        let (method, request) = request;
         let address = ctx.view.some_endpoint(&mut self.rng);
         self.state = state;
         self.call = Some(ctx.call(address, User::Root, method, request));
@@ -128,18 +128,18 @@ impl Contender {
         let ttl_s = self.rng.within(2, 6);
         self.lease_until_us = now + ttl_s * 1_000_000;
         let request = encoded(&LeaseGrantRequest { ttl: ttl_s as i64, id: 0 });
-        self.ask(now, State::Granting, (method::lease::LEASE_GRANT, request), ctx);
+        self.ask(now, State::Granting, method::lease::LEASE_GRANT, request, ctx);
     }
 
     fn queue(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
         let (name, lease) = (Bytes::from_static(self.name), self.lease);
-        let request = if self.is_lock() {
+        let (method, request) = if self.is_lock() {
             (method::lock::LOCK, encoded(&LockRequest { name, lease }))
         } else {
             let value = ctx.view.fresh_value();
             (method::election::CAMPAIGN, encoded(&CampaignRequest { name, lease, value }))
         };
-        self.ask(now, State::Queueing, request, ctx);
+        self.ask(now, State::Queueing, method, request, ctx);
     }
 
     fn won(&mut self, now: Micros, reply: Bytes, ctx: &mut AgentContext<'_>) {
@@ -171,20 +171,20 @@ impl Contender {
         if !self.is_lock() && ctx.view.phase == Phase::Load && self.rng.percent(60) {
             if self.rng.percent(50) {
                 let request = encoded(&LeaderRequest { name: Bytes::from_static(self.name) });
-                return self.ask(now, State::Asking, (method::election::LEADER, request), ctx);
+                return self.ask(now, State::Asking, method::election::LEADER, request, ctx);
             }
             let request = encoded(&ProclaimRequest { leader, value: ctx.view.fresh_value() });
-            return self.ask(now, State::Proclaiming, (method::election::PROCLAIM, request), ctx);
+            return self.ask(now, State::Proclaiming, method::election::PROCLAIM, request, ctx);
         }
         let hold = &mut ctx.view.holds[self.hold];
         hold.until_us = hold.until_us.min(now);
-        let request = if self.is_lock() {
+        let (method, request) = if self.is_lock() {
             let key = self.leader.key.clone();
             (method::lock::UNLOCK, encoded(&UnlockRequest { key }))
         } else {
             (method::election::RESIGN, encoded(&ResignRequest { leader }))
         };
-        self.ask(now, State::Releasing, request, ctx);
+        self.ask(now, State::Releasing, method, request, ctx);
     }
 
     /// Checks that there is no other leader during its hold.

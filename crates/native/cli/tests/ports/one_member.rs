@@ -130,12 +130,22 @@ async fn a_data_directory_of_an_earlier_version_opens_whole() {
     for version in crate::promises::versions_with("data.txt") {
         let mut etcd = Etcd::new();
         let mut copy = std::process::Command::new("cp");
-        assert!(copy.arg("-R").arg(version.join("data")).arg(etcd.path("data")).status().unwrap().success());
+        assert!(
+            copy.arg("-R")
+                .arg(version.join("data"))
+                .arg(etcd.path("data"))
+                .status()
+                .unwrap()
+                .success()
+        );
         etcd.start().await;
         let expected = std::fs::read_to_string(version.join("data.txt")).unwrap();
         let mut transcript = String::new();
         for command in expected.lines().filter_map(|line| line.strip_prefix("$ ")) {
-            let line = format!("etcdctl --endpoints={} --command-timeout=120s {command}", etcd.client.address);
+            let line = format!(
+                "etcdctl --endpoints={} --command-timeout=120s {command}",
+                etcd.client.address
+            );
             let (_, output, errors) = crate::support::run_line(&line);
             transcript += &format!("$ {command}\n{output}{errors}");
         }

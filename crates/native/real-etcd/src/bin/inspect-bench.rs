@@ -25,13 +25,13 @@ fn main() -> Result<()> {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     match arguments.iter().map(String::as_str).collect::<Vec<_>>()[..] {
         ["write", path, size_mb, value_bytes, keys] => {
-            write(Path::new(path), (size_mb.parse()?, value_bytes.parse()?, keys.parse()?))
+            write(Path::new(path), size_mb.parse()?, value_bytes.parse()?, keys.parse()?)
         }
         ["read", path] => read(Path::new(path)),
-        [] => CASES.into_iter().try_for_each(|case| {
+        [] => CASES.into_iter().try_for_each(|(size_mb, value_bytes, keys)| {
             let path =
                 std::env::temp_dir().join(format!("inspect-bench-{}.db", std::process::id()));
-            write(&path, case)?;
+            write(&path, size_mb, value_bytes, keys)?;
             // A new process, so that the peak memory is the reader's alone.
             let status = Command::new(std::env::current_exe()?).arg("read").arg(&path).status();
             fs::remove_file(&path)?;
@@ -41,7 +41,7 @@ fn main() -> Result<()> {
     }
 }
 
-fn write(path: &Path, (size_mb, value_bytes, keys): (u64, usize, u64)) -> Result<()> {
+fn write(path: &Path, size_mb: u64, value_bytes: usize, keys: u64) -> Result<()> {
     let (mut writer, value) = (bolt::Writer::default(), vec![b'v'; value_bytes]);
     writer.bucket(b"key")?;
     let (mut revision, mut message) = (2_u64, Vec::new());

@@ -31,22 +31,24 @@ fn main() -> Result<(), String> {
     let (runtime, tasks) = (runtime.map_err(|error| error.to_string())?, LocalSet::new());
     let is_wanted =
         |(kind, _): &(LoadKind, u32)| !load.is_empty() || *kind != LoadKind::SerializableGet;
-    for load in LoadKind::chosen(load)?.into_iter().filter(is_wanted) {
+    for (kind, in_flight) in LoadKind::chosen(load)?.into_iter().filter(is_wanted) {
         let mut rounds = Vec::new();
         for _ in 0..ROUNDS {
-            let run =
-                |program| tasks.block_on(&runtime, run(Path::new(program), Path::new(dir), load));
+            let run = |program| {
+                tasks.block_on(&runtime, run(Path::new(program), Path::new(dir), kind, in_flight))
+            };
             rounds.push([run(real)?, run(ours)?]);
         }
-        report(&load.0.what(load.1), &rounds);
+        report(&kind.what(in_flight), &rounds);
     }
     Ok(())
 }
 
-async fn run(program: &Path, dir: &Path, load: (LoadKind, u32)) -> Result<Run, String> {
+async fn run(program: &Path, dir: &Path, kind: LoadKind, in_flight: u32) -> Result<Run, String> {
     let cluster = RealCluster::start_in(dir, program, MEMBERS, &[]).await;
     let cluster = cluster.map_err(|error| error.to_string())?;
-    let measured = measure(&cluster, load, MEASURE).await.map_err(|status| status.to_string())?;
+    let measured =
+        measure(&cluster, kind, in_flight, MEASURE).await.map_err(|status| status.to_string())?;
     let resident_bytes = cluster.resident_bytes().into_iter().max().unwrap_or(0);
     Ok(Run { measured, resident_bytes, version: cluster.version().into() })
 }

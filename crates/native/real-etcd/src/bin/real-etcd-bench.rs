@@ -38,7 +38,7 @@ async fn bench(program: &std::path::Path, loads: &[(LoadKind, u32)]) -> Result<(
         // Use a fresh cluster for each load, because accumulated revisions would affect the result.
         let cluster = RealCluster::start(program, MEMBERS, &[]).await;
         let cluster = cluster.expect("etcd starts on this machine");
-        let per_second = measure(&cluster, (*kind, *in_flight), MEASURE).await?.per_second;
+        let per_second = measure(&cluster, *kind, *in_flight, MEASURE).await?.per_second;
         let mode = format!("real etcd {}, 3 members, tmpfs", cluster.version());
         println!("row\t{}\t{per_second:.0} /s\t{mode}", kind.what(*in_flight));
     }

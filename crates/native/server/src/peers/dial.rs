@@ -53,7 +53,8 @@ impl Dialer {
     /// Sends a GET request on a new connection. The error is Go's.
     pub(super) async fn request(
         &self,
-        (url, path): (&str, &str),
+        url: &str,
+        path: &str,
         headers: HeaderMap,
     ) -> Result<Response<Incoming>, String> {
         let address = Address::of_url(url);
@@ -73,7 +74,7 @@ impl Dialer {
     /// The headers and the body of a successful GET request.
     pub(super) async fn get(&self, url: &str, path: &str) -> Result<(HeaderMap, Bytes), String> {
         let get = async {
-            let (parts, body) = self.request((url, path), HeaderMap::new()).await?.into_parts();
+            let (parts, body) = self.request(url, path, HeaderMap::new()).await?.into_parts();
             if parts.status != StatusCode::OK {
                 return Err(unexpected(parts.status));
             }

@@ -59,7 +59,7 @@ impl Local {
 pub(super) async fn dial(local: &Local, peer: u64, url: &str) -> Result<Socket, Box<MemberNews>> {
     let unreachable = |error: String| Box::new(MemberNews::Unreachable { peer, error });
     let upgrade = async {
-        let response = local.dialer.request((url, PATH), local.headers(peer)).await;
+        let response = local.dialer.request(url, PATH, local.headers(peer)).await;
         let response = response.map_err(unreachable)?;
         if let Some(other) = local.stranger(response.headers())
             && other.cluster_id != local.cluster_id()

@@ -32,14 +32,14 @@ pub(crate) async fn join(
     let join = join::validate(config, &names, cluster)?;
     let (mut versions, mut is_downgrading) = (BTreeMap::new(), None);
     for peer in join.members.iter().filter(|member| member.id != join.id) {
-        let body = ask(dialer, peer, (Question::Version, "/version"), news).await;
+        let body = ask(dialer, peer, Question::Version, "/version", news).await;
         let json = body.and_then(|body| serde_json::from_slice::<serde_json::Value>(&body).ok());
         let Some(version) = json.as_ref().and_then(|json| json["etcdcluster"].as_str()) else {
             continue;
         };
         versions.insert(peer.id, ClusterVersion { version: version.into(), goes_back: false });
         if config.profile >= Profile::V3_5 && is_downgrading.is_none() {
-            let body = ask(dialer, peer, (Question::Downgrade, "/downgrade/enabled"), news).await;
+            let body = ask(dialer, peer, Question::Downgrade, "/downgrade/enabled", news).await;
             is_downgrading = body.map(|body| body == "true");
         }
     }
@@ -81,7 +81,8 @@ async fn cluster(
 async fn ask(
     dialer: &Dialer,
     peer: &MemberInfo,
-    (question, path): (Question, &str),
+    question: Question,
+    path: &str,
     news: &mut Vec<MemberNews>,
 ) -> Option<bytes::Bytes> {
     for url in &peer.peer_urls {

@@ -144,14 +144,15 @@ fn open(front: &Front, head: Box<Head>, messages: Messages) -> Body {
     // A client may close its side of a watch and keep reading, as grpcurl does.
     let reports_close = head.method != method::watch::WATCH;
     call.send(Event::Open(head, outgoing.clone()));
-    let reader = read(front.clone(), (call.call, reports_close), messages, outgoing.clone());
+    let reader = read(front.clone(), call.call, reports_close, messages, outgoing.clone());
     Body::grpc(Stream { call, outgoing, reader: Some(tokio::spawn(reader).abort_handle()) })
 }
 
 /// Passes the client's messages on, but only while the client reads the responses.
 async fn read(
     front: Front,
-    (call, reports_close): (CallId, bool),
+    call: CallId,
+    reports_close: bool,
     mut messages: Messages,
     outgoing: Arc<Outgoing>,
 ) {

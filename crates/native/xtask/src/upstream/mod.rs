@@ -143,7 +143,7 @@ pub fn upstream(workspace: &Workspace, words: &[&str]) -> Result<()> {
         let _ = fs::remove_dir_all(&dir);
         programs.link(pairing, &dir.join("bin"))?;
         let title = format!("{} with our {}", suite.name, pairing.name());
-        let results = step(&title, || runner.run(&package, (&tests, subtests), &dir))?;
+        let results = step(&title, || runner.run(&package, &tests, subtests, &dir))?;
         println!("   The logs are in {}", dir.display());
         let excluded = exclusions::of(&exclusions, suite.name, pairing);
         let mut tally = Tally::new(title, &results, suite.counts_subtests, &excluded);

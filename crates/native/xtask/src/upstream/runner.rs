@@ -50,13 +50,14 @@ impl Runner {
     pub(super) fn run(
         &self,
         package: &Package,
-        (tests, subtests): (&[String], &str),
+        tests: &[String],
+        subtests: &str,
         dir: &Path,
     ) -> Result<Vec<TestResult>> {
         let next = AtomicUsize::new(0);
         let work = || -> Result<Vec<TestResult>> {
             let queue = std::iter::from_fn(|| tests.get(next.fetch_add(1, Ordering::Relaxed)));
-            queue.map(|test| self.run_test(package, (test, subtests), dir)).collect()
+            queue.map(|test| self.run_test(package, test, subtests, dir)).collect()
         };
         thread::scope(|scope| {
             let workers: Vec<_> =
@@ -73,7 +74,8 @@ impl Runner {
     fn run_test(
         &self,
         package: &Package,
-        (test, subtests): (&str, &str),
+        test: &str,
+        subtests: &str,
         dir: &Path,
     ) -> Result<TestResult> {
         let mut command = match &self.unshare {

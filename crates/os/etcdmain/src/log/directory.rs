@@ -17,7 +17,7 @@ impl Log<'_> {
             ("error", json_string(error)),
             ("stacktrace", json_string(TRACE)),
         ];
-        self.zap(("fatal", false), &place, "failed to list data directory", &fields).await
+        self.zap("fatal", false, &place, "failed to list data directory", &fields).await
     }
 
     /// Warns about an entry of the data directory, unless etcd expects it there.
@@ -33,7 +33,7 @@ impl Log<'_> {
         }
         let place = format!("etcdmain/etcd.go:{}", self.line([445, 238, 212]));
         let fields = [("filename", json_string(name)), ("data-dir", json_string(dir))];
-        self.zap(("warn", false), &place, "found invalid file under data directory", &fields).await
+        self.zap("warn", false, &place, "found invalid file under data directory", &fields).await
     }
 
     /// Logs that the data directory belongs to both a member and a v2 proxy.
@@ -44,7 +44,7 @@ impl Log<'_> {
         }
         let place = format!("etcdmain/etcd.go:{}", self.line([454, 247, 221]));
         let text = "invalid datadir; both member and proxy directories exist";
-        self.zap(("fatal", false), &place, text, &[("stacktrace", json_string(TRACE))]).await
+        self.zap("fatal", false, &place, text, &[("stacktrace", json_string(TRACE))]).await
     }
 
     pub async fn purge_failed(&self, failure: &PurgeFailure) -> Result<(), Exit> {
@@ -54,7 +54,7 @@ impl Log<'_> {
         }
         let place = format!("etcdserver/server.go:{}", self.line([879, 613, 613]));
         let fields = [("error", json_string(&failure.error)), ("stacktrace", json_string(TRACE))];
-        self.zap(("fatal", false), &place, &text, &fields).await
+        self.zap("fatal", false, &place, &text, &fields).await
     }
 
     /// Logs the panic of `backend.New`, and exits with Go's status for a panic.
@@ -70,7 +70,7 @@ impl Log<'_> {
             ("error", json_string(&error)),
             ("stacktrace", json_string(TRACE)),
         ];
-        self.zap(("panic", false), "backend/backend.go:189", "failed to open database", &fields)
+        self.zap("panic", false, "backend/backend.go:189", "failed to open database", &fields)
             .await?;
         Err(Exit(2))
     }
@@ -95,7 +95,7 @@ impl Log<'_> {
             ("stacktrace", json_string(TRACE)),
         ];
         let text = "failed to create snapshot directory";
-        self.zap(("fatal", false), "etcdserver/server.go:358", text, &fields).await
+        self.zap("fatal", false, "etcdserver/server.go:358", text, &fields).await
     }
 }
 

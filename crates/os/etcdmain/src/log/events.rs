@@ -45,10 +45,10 @@ impl Log<'_> {
             (LogMessage::Raft, [text]) => return self.raft("info", text).await,
             (LogMessage::RaftWarning, [text]) => return self.raft("warn", text).await,
             (LogMessage::ClientRejected, [address, error]) => {
-                return self.rejected("client", address, (&[], &[]), error).await;
+                return self.rejected("client", address, &[], &[], error).await;
             }
             (LogMessage::PeerRejected, [address, error]) => {
-                return self.rejected("peer", address, (&[], &[]), error).await;
+                return self.rejected("peer", address, &[], &[], error).await;
             }
             (
                 LogMessage::Starting | LogMessage::Restarting | LogMessage::ForcedRestart,
@@ -109,7 +109,7 @@ impl Log<'_> {
             Some((key, json))
         });
         let fields: Vec<_> = fields.collect();
-        self.zap((level, false), &format!("{file}:{line}"), message, &fields).await
+        self.zap(level, false, &format!("{file}:{line}"), message, &fields).await
     }
 
     /// Logs a line of the raft library. With capnslog, 3.4 lets it write to standard error itself.
@@ -123,7 +123,7 @@ impl Log<'_> {
             return self.system.print(true, format!("raft{time} {word}: {text}\n")).await;
         }
         let place = format!("etcdserver/zap_raft.go:{}", self.line([77, 78, 78]));
-        self.zap_named(level, ("raft", &place), text, &[]).await
+        self.zap_named(level, "raft", &place, text, &[]).await
     }
 }
 

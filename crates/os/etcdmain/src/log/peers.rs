@@ -13,13 +13,13 @@ impl Log<'_> {
         match news {
             MemberNews::Unreachable { peer, error } => self.unreachable(*peer, error).await,
             MemberNews::Rejected { address, ips, names, error } => {
-                self.rejected("peer", address, (ips, names), error).await
+                self.rejected("peer", address, ips, names, error).await
             }
             MemberNews::OtherCluster { id, cluster_id, peer, is_refused } => {
-                self.other_cluster((*id, *cluster_id), peer, *is_refused).await
+                self.other_cluster(*id, *cluster_id, peer, *is_refused).await
             }
             MemberNews::Unanswered { question, peer, url, error } => {
-                self.unanswered((*question, *peer), url, error).await
+                self.unanswered(*question, *peer, url, error).await
             }
             MemberNews::Unfit { peer, version } => self.unfit_version(*peer, version).await,
             MemberNews::Log(event) => self.event(event).await,
@@ -30,7 +30,8 @@ impl Log<'_> {
     /// Logs a failed request to a peer for the member list, version or downgrade status.
     async fn unanswered(
         &self,
-        (question, peer): (Question, u64),
+        question: Question,
+        peer: u64,
         url: &str,
         error: &str,
     ) -> Result<(), Exit> {
@@ -63,7 +64,7 @@ impl Log<'_> {
         let (address, error) = (("address", json_string(&address)), ("error", json_string(&error)));
         if question == Question::Members {
             let text = "failed to get cluster response";
-            return self.zap(("warn", false), &place([79, 86, 86]), text, &[address, error]).await;
+            return self.zap("warn", false, &place([79, 86, 86]), text, &[address, error]).await;
         }
         let (each, all, text) = match question {
             Question::Downgrade => {
@@ -73,8 +74,8 @@ impl Log<'_> {
         };
         let peer = ("remote-member-id", json_string(&format!("{peer:x}")));
         let fields = [address, peer.clone(), error.clone()];
-        self.zap(("warn", false), &place(each), "failed to reach the peer URL", &fields).await?;
-        self.zap(("warn", false), &place(all), text, &[peer, error]).await
+        self.zap("warn", false, &place(each), "failed to reach the peer URL", &fields).await?;
+        self.zap("warn", false, &place(all), text, &[peer, error]).await
     }
 
     /// Logs that the version of the cluster to join is incompatible.
@@ -107,7 +108,7 @@ impl Log<'_> {
         ];
         let place = format!("etcdserver/cluster_util.go:{}", self.line(lines));
         let text = format!("cluster version of remote member is not compatible; {what}");
-        self.zap(("warn", false), &place, &text, &fields).await
+        self.zap("warn", false, &place, &text, &fields).await
     }
 
     /// A handshake error, with the prefix that newer Go versions add.
@@ -131,14 +132,15 @@ impl Log<'_> {
             ("error", json_string(&error)),
         ];
         let text = "prober detected unhealthy status";
-        self.zap(("warn", false), "rafthttp/probing_status.go:68", text, &fields).await
+        self.zap("warn", false, "rafthttp/probing_status.go:68", text, &fields).await
     }
 
     pub(super) async fn rejected(
         &self,
         endpoint: &str,
         address: &str,
-        (ips, names): (&[String], &[String]),
+        ips: &[String],
+        names: &[String],
         error: &str,
     ) -> Result<(), Exit> {
         let is_known = !ips.is_empty() || !names.is_empty();
@@ -174,12 +176,13 @@ impl Log<'_> {
             true => format!("rejected connection on {endpoint} endpoint"),
             false => "rejected connection".into(),
         };
-        self.zap(("warn", false), &place, &text, &fields).await
+        self.zap("warn", false, &place, &text, &fields).await
     }
 
     async fn other_cluster(
         &self,
-        (id, cluster_id): (u64, u64),
+        id: u64,
+        cluster_id: u64,
         peer: &Stranger,
         is_refused: bool,
     ) -> Result<(), Exit> {
@@ -205,7 +208,7 @@ impl Log<'_> {
             ];
             let place = format!("rafthttp/stream.go:{}", self.line([653, 652, 658]));
             let text = "request sent was ignored by remote peer due to cluster ID mismatch";
-            return self.zap(("warn", false), &place, text, &fields).await;
+            return self.zap("warn", false, &place, text, &fields).await;
         }
         let version = json_string(&self.system.release().to_string());
         let fields = [
@@ -219,6 +222,6 @@ impl Log<'_> {
             ("remote-peer-cluster-id", hex(peer.cluster_id)),
         ];
         let place = format!("rafthttp/http.go:{}", self.line([500, 511, 512]));
-        self.zap(("warn", false), &place, "request cluster ID mismatch", &fields).await
+        self.zap("warn", false, &place, "request cluster ID mismatch", &fields).await
     }
 }

@@ -47,7 +47,7 @@ pub(super) async fn etcd(process: Process) -> ToolResult {
         start.wal_files = process.kernel.add_data_dir(wal_dir.as_bytes());
     }
     loop {
-        let (end, caught) = run(process, start.clone(), (&log, &flags), &purged).await?;
+        let (end, caught) = run(process, start.clone(), &log, &flags, &purged).await?;
         return match (end, caught) {
             (MemberEnd::Killed, _) => process.proc.die(SIGKILL).await,
             (_, Some(signal)) => {
@@ -86,7 +86,8 @@ pub(super) async fn etcd(process: Process) -> ToolResult {
 async fn run(
     process: &Process,
     start: MemberStart,
-    (log, flags): (&Log<'_>, &EtcdFlags),
+    log: &Log<'_>,
+    flags: &EtcdFlags,
     purged: &directory::Purged,
 ) -> Result<(MemberEnd, Option<i32>), Exit> {
     let signals = process.proc.catch();

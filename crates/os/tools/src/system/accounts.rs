@@ -191,7 +191,7 @@ impl Database<'_> {
         }
         let creates_home = self.options.has('m') && !self.options.has('M');
         let group = (!has_own_group).then_some(USERS_GROUP);
-        self.create_user(name, group, (format!("/home/{name}"), creates_home), "/bin/sh")
+        self.create_user(name, group, format!("/home/{name}"), creates_home, "/bin/sh")
     }
 
     /// `adduser --system`, which succeeds if the user exists.
@@ -205,7 +205,7 @@ impl Database<'_> {
         let own = self.group(name).ok().map(|group| group.id);
         let group = if self.options.has('U') { own } else { Some(NOGROUP) };
         let creates_home = self.options.has('d') && !self.options.has('M');
-        self.create_user(name, group, ("/nonexistent".into(), creates_home), "/usr/sbin/nologin")
+        self.create_user(name, group, "/nonexistent".into(), creates_home, "/usr/sbin/nologin")
     }
 
     /// The arguments after `name` are defaults. Without a group, the user gets a new one.
@@ -213,7 +213,8 @@ impl Database<'_> {
         &self,
         name: &str,
         group: Option<u32>,
-        (home, creates_home): (String, bool),
+        home: String,
+        creates_home: bool,
         shell: &str,
     ) -> Result<(), Failure> {
         if !is_valid_name(name) {

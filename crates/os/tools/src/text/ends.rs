@@ -30,7 +30,8 @@ fn tail_start(all: &[u8], count: usize) -> usize {
 pub(crate) async fn last(
     process: &Process,
     reader: &mut Reader,
-    (count, in_bytes): (usize, bool),
+    count: usize,
+    in_bytes: bool,
     prints_rest: bool,
 ) -> Result<Vec<u8>, Exit> {
     let (mut held, mut kept) = (Vec::new(), 0);

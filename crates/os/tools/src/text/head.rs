@@ -35,7 +35,7 @@ pub(super) async fn head(process: Process) -> ToolResult {
         };
         heading(&process, &files, at, name, &options).await?;
         if all_but {
-            last(&process, &mut reader, (count, bytes_wanted), true).await?;
+            last(&process, &mut reader, count, bytes_wanted, true).await?;
             continue;
         }
         let mut left = count;

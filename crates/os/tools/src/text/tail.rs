@@ -52,7 +52,7 @@ pub(super) async fn tail(process: Process) -> ToolResult {
                 process.out(&bytes[take(&bytes, &mut skip, bytes_wanted)..]).await?;
             }
         } else {
-            process.out(last(&process, &mut reader, (count, bytes_wanted), false).await?).await?;
+            process.out(last(&process, &mut reader, count, bytes_wanted, false).await?).await?;
         }
         if ['f', 'F', FOLLOW].into_iter().any(|letter| options.has(letter)) {
             let pause = options.value('s').and_then(|text| duration_us(&text));

@@ -89,12 +89,7 @@ impl TimeAxis {
 }
 
 /// Draws a chart into an area of this size. An area that is too small stays empty.
-pub fn plot(
-    metrics: &Metrics,
-    chart: Chart,
-    (width, height): (f64, f64),
-    language: &Language,
-) -> Plot {
+pub fn plot(metrics: &Metrics, chart: Chart, width: f64, height: f64, language: &Language) -> Plot {
     if width < 120.0 || height < 40.0 {
         return Plot::default();
     }

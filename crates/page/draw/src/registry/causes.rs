@@ -78,7 +78,7 @@ pub fn groups(writes: &[WriteView], commands: &[Command], has_leases: bool) -> V
             _ if is_heartbeat || !last_caused_us.is_some_and(is_recent) => None,
             _ => {
                 let mut recent = earlier.iter().rev().take_while(|it| is_recent(it.0.written_us));
-                let cause = recent.find(|it| reacts_to((write, writer, &object), (it.0, &it.1)));
+                let cause = recent.find(|it| reacts_to(write, writer, &object, it.0, &it.1));
                 cause.and_then(|it| it.2)
             }
         };
@@ -121,8 +121,11 @@ fn running<'c>(write: &WriteView, commands: &'c [Command]) -> Option<&'c Command
 /// the same object; its owner or dependent; a pod that it replaces; the subject of an Event; the
 /// Service or pods behind endpoints; and the namespace that is being filled or emptied.
 fn reacts_to(
-    (write, writer, own): (&WriteView, Writer, &Object),
-    (earlier, other): (&WriteView, &Object),
+    write: &WriteView,
+    writer: Writer,
+    own: &Object,
+    earlier: &WriteView,
+    other: &Object,
 ) -> bool {
     if own.resource == "events" && write.deed != WriteKind::Delete {
         // Events about cluster-scoped objects are in the namespace `default`.

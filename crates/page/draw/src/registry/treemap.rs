@@ -193,7 +193,7 @@ impl Shares {
     }
 
     /// Lays the tiles out in a pane of that size.
-    pub fn tiles(&self, (width, height): (f64, f64), language: &Language) -> Vec<Tile> {
+    pub fn tiles(&self, width: f64, height: f64, language: &Language) -> Vec<Tile> {
         if self.first.is_empty() || width < 1.0 || height < 1.0 {
             return Vec::new();
         }
@@ -396,7 +396,7 @@ mod tests {
     }
 
     fn tiles(explorer: &Explorer, size: (f64, f64)) -> Vec<Tile> {
-        shares(explorer).0.tiles(size, &Language::ENGLISH)
+        shares(explorer).0.tiles(size.0, size.1, &Language::ENGLISH)
     }
 
     #[test]

@@ -45,7 +45,8 @@ impl Axis {
     pub(super) fn new(
         sequence: &Sequence,
         messages: &[(&Message, u32)],
-        (left, right): (f64, f64),
+        left: f64,
+        right: f64,
         zoom: i8,
     ) -> Axis {
         let events = events(messages);

@@ -79,7 +79,8 @@ pub struct Histogram {
 /// Stacks the runs by their time without a leader. Those without any leader get the last bin.
 pub fn histogram(
     runs: &[Option<Election>],
-    (width, height): (f64, f64),
+    width: f64,
+    height: f64,
     language: &Language,
 ) -> Histogram {
     let times = || runs.iter().flatten().map(|run| run.took_us);

@@ -147,7 +147,7 @@ fn arrange(sequence: &Sequence, view: &View, has_clients: bool) -> Diagram {
         lines += &line((left, y), (right, y));
     }
     let messages = arrows::distinct(sequence);
-    let axis = Axis::new(sequence, &messages, (left, right), view.zoom);
+    let axis = Axis::new(sequence, &messages, left, right, view.zoom);
     let grid = Grid { sequence, language, axis, ys, has_clients, pitch, top, bottom };
     let mut labels = Labels::new(Cell {
         x: left - 4.0,

@@ -172,7 +172,7 @@ impl Layout {
             let least = if span.has_quorum { 0.0 } else { x(span.from_us) + 3.0 };
             let right = x(next_us).max(least).min(known_right);
             if right - drawn_right >= 1.0 {
-                let area = (drawn_right, right, bar.top);
+                let area = SpanArea { left: drawn_right, right, top: bar.top };
                 parts.push(span_part(span, at == 0, area, text_left, language));
                 drawn_right = right;
             }
@@ -227,13 +227,22 @@ fn shown_branches(branches: &[Branch], current: usize, compared: Option<usize>) 
     shown
 }
 
+/// The edges of a span within its bar.
+#[derive(Debug, Clone, Copy)]
+struct SpanArea {
+    left: f64,
+    right: f64,
+    top: f64,
+}
+
 fn span_part(
     span: &Span,
     is_first: bool,
-    (left, right, top): (f64, f64, f64),
+    area: SpanArea,
     text_left: f64,
     language: &Language,
 ) -> Part {
+    let SpanArea { left, right, top } = area;
     let leader = &span.leader;
     let (class, labels) = match (leader.is_empty(), span.has_quorum) {
         (true, _) => {

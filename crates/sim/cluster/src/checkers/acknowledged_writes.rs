@@ -49,9 +49,9 @@ impl Checker for AcknowledgedWrites {
                 Ok(())
             }
             What::Trace(Trace::Role { role: Role::Leader, term, .. }) => {
-                self.all_there(shadow, (u64::MAX, *term), "leads without")
+                self.all_there(shadow, u64::MAX, *term, "leads without")
             }
-            What::Finish => self.all_there(shadow, (shadow.applied, u64::MAX), "ends without"),
+            What::Finish => self.all_there(shadow, shadow.applied, u64::MAX, "ends without"),
             _ => Ok(()),
         }
     }
@@ -63,7 +63,8 @@ impl AcknowledgedWrites {
     fn all_there(
         &self,
         shadow: &Shadow,
-        (up_to, before_term): (u64, u64),
+        up_to: u64,
+        before_term: u64,
         how: &str,
     ) -> Result<(), String> {
         if up_to <= shadow.offset {

@@ -154,45 +154,7 @@ pub(crate) fn parse_integer(value: &str) -> Option<i128> {
 
 /// Parses a Go duration (`1h30m`, `100ms`, `0`), truncated to microseconds.
 pub(crate) fn duration_us(value: &str) -> Option<i64> {
-    let (negative, mut rest) = match value.strip_prefix('-') {
-        Some(rest) => (true, rest),
-        None => (false, value.strip_prefix('+').unwrap_or(value)),
-    };
-    if rest == "0" {
-        return Some(0);
-    }
-    let mut total_ns: i128 = 0;
-    let mut parts = 0;
-    while !rest.is_empty() {
-        let end = rest.find(|c: char| !c.is_ascii_digit() && c != '.')?;
-        let (number, unit) = rest.split_at(end);
-        let unit_end = unit.find(|c: char| c.is_ascii_digit() || c == '.').unwrap_or(unit.len());
-        let (unit, after) = unit.split_at(unit_end);
-        let unit_ns: i128 = match unit {
-            "ns" => 1,
-            "us" | "\u{b5}s" | "\u{3bc}s" => 1_000,
-            "ms" => 1_000_000,
-            "s" => 1_000_000_000,
-            "m" => 60_000_000_000,
-            "h" => 3_600_000_000_000,
-            _ => return None,
-        };
-        let (whole, part) = number.split_once('.').unwrap_or((number, ""));
-        if (whole.is_empty() && part.is_empty()) || part.contains('.') {
-            return None;
-        }
-        let whole: i128 = if whole.is_empty() { 0 } else { whole.parse().ok()? };
-        let part: String = format!("{part:0<15}").chars().take(15).collect();
-        let part: i128 = part.parse().ok()?;
-        total_ns += whole.checked_mul(unit_ns)? + part * unit_ns / 1_000_000_000_000_000;
-        parts += 1;
-        if total_ns > i64::MAX.into() {
-            return None;
-        }
-        rest = after;
-    }
-    let us = i64::try_from(total_ns / 1_000).ok()?;
-    (parts > 0).then_some(if negative { -us } else { us })
+    golang::duration::parse_ns(value).ok().map(|ns| ns / 1_000)
 }
 
 /// Parses a comma-separated list of listen or advertise URLs.

@@ -1,12 +1,11 @@
-//! Command lookup like spf13/cobra's: skips flags and their values, accepts unambiguous prefixes,
-//! and suggests alternatives for unknown commands.
+//! The commands of etcd's tools, as a tree for [`cobra::find`].
 //!
 //! Left out: aliases, and the argument validators that etcd's tools do not use.
 
 use proto::Profile;
 
 use crate::commands::Run;
-use cobra::pflag::{FlagSet, Kind, Spec};
+use cobra::pflag::{FlagSet, Spec};
 use cobra::releases::Releases;
 use golang::quote::quote;
 
@@ -71,7 +70,7 @@ pub(crate) fn full_name(path: &[&'static Command]) -> String {
 }
 
 /// The flags of the last command of `path`, without `--help`.
-pub(crate) fn flags_of(path: &[&'static Command], profile: Profile) -> FlagSet {
+pub(crate) fn flags_of(path: &[&Command], profile: Profile) -> FlagSet {
     let mut flags = FlagSet::default();
     let (command, parents) = path.split_last().expect("a path begins with the root");
     flags.add(command.flags, false, profile);
@@ -88,120 +87,28 @@ pub(crate) fn find(
     profile: Profile,
     args: &[String],
 ) -> Result<(Path, Vec<String>), String> {
-    let mut path = vec![root];
-    let mut args = args.to_vec();
-    loop {
-        let flags = flags_of(&path, profile);
-        let plain = plain_words(&args, &flags);
-        let Some(first) = plain.first().map(|at| args[*at].clone()) else {
-            return Ok((path, args));
-        };
-        let Some(next) = child(leaf(&path), profile, &first) else {
-            if path.len() == 1 {
-                let name = quote(first.as_bytes());
-                let suggestions = suggestions(root, profile, &first);
-                return Err(format!("unknown command {name} for \"{}\"{suggestions}", root.name));
-            }
-            return Ok((path, args));
-        };
-        args.remove(plain[0]);
-        path.push(next);
-    }
+    let cobra::Match { command, parents: mut path, words, .. } = cobra::find(root, profile, args)?;
+    path.push(command);
+    Ok((path, words))
 }
 
-/// The indices of words that are neither flags nor flag values. An unknown flag without `=` is
-/// assumed to take a value.
-fn plain_words(args: &[String], flags: &FlagSet) -> Vec<usize> {
-    let is_bool =
-        |flag: Option<&cobra::pflag::Flag>| flag.is_some_and(|flag| flag.spec.kind == Kind::Bool);
-    let mut plain = Vec::new();
-    let mut at = 0;
-    while at < args.len() {
-        let word = args[at].as_str();
-        if word == "--" {
-            break;
-        }
-        let takes_value = if word.contains('=') {
-            false
-        } else if let Some(long) = word.strip_prefix("--") {
-            !is_bool(flags.find(long))
-        } else if word.len() == 2 && word.starts_with('-') {
-            !is_bool(word.chars().nth(1).and_then(|short| flags.find_short(short)))
-        } else {
-            false
-        };
-        if takes_value {
-            at += 1;
-        } else if !word.is_empty() && !word.starts_with('-') {
-            plain.push(at);
-        }
-        at += 1;
+impl cobra::Command for Command {
+    type Context = Profile;
+    const PREFIX_MATCHING: bool = true;
+
+    fn name(&self) -> &str {
+        self.name
     }
-    plain
-}
 
-/// The subcommand called `name`, or the only one whose name begins so.
-pub(crate) fn child(
-    command: &'static Command,
-    profile: Profile,
-    name: &str,
-) -> Option<&'static Command> {
-    if let Some(exact) = command.children_in(profile).find(|child| child.name == name) {
-        return Some(exact);
+    fn is_suggested(&self) -> bool {
+        self.run != Run::Help
     }
-    let mut matches = command.children_in(profile).filter(|child| child.name.starts_with(name));
-    matches.next().filter(|_| matches.next().is_none())
-}
 
-/// cobra's "Did you mean this?": names at most two edits away, and names that begin with the word.
-fn suggestions(command: &Command, profile: Profile, typed: &str) -> String {
-    let typed = typed.to_ascii_lowercase();
-    // cobra never suggests its own help command.
-    let near = |child: &&Command| {
-        child.run != Run::Help
-            && (edit_distance(&typed, child.name) <= 2 || child.name.starts_with(&typed))
-    };
-    let names: Vec<String> = command
-        .children_in(profile)
-        .filter(near)
-        .map(|child| format!("\t{}\n", child.name))
-        .collect();
-    if names.is_empty() {
-        return String::new();
+    fn subcommands(&self, profile: Profile) -> impl Iterator<Item = &Self> {
+        self.children.iter().filter(move |child| child.releases.contain(profile))
     }
-    format!("\n\nDid you mean this?\n{}", names.concat())
-}
 
-/// Levenshtein's distance in bytes.
-fn edit_distance(left: &str, right: &str) -> usize {
-    let right = right.as_bytes();
-    let mut row: Vec<usize> = (0..=right.len()).collect();
-    for (index, byte) in left.bytes().enumerate() {
-        let mut diagonal = row[0];
-        row[0] = index + 1;
-        for column in 0..right.len() {
-            let substituted = diagonal + usize::from(byte != right[column]);
-            diagonal = row[column + 1];
-            row[column + 1] = substituted.min(diagonal + 1).min(row[column] + 1);
-        }
-    }
-    row[right.len()]
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn distances_are_levenshteins() {
-        for (left, right, expected) in [
-            ("", "abc", 3),
-            ("set", "get", 1),
-            ("gte", "get", 2),
-            ("set", "user", 2),
-            ("a", "a", 0),
-        ] {
-            assert_eq!(edit_distance(left, right), expected, "{left} {right}");
-        }
+    fn flag_set(&self, parents: &[&Self], profile: Profile) -> FlagSet {
+        flags_of(&[parents, &[self]].concat(), profile)
     }
 }

@@ -92,7 +92,7 @@ fn place_below(root: &'static Command, profile: Profile, words: &[String]) -> Op
             place.flags_ended = true;
         } else if word.len() > 1 && word.starts_with('-') {
             place.value_of = value_of(&flags_with_help(&path, profile), word)?;
-        } else if let Some(next) = command_tree::child(command_tree::leaf(&path), profile, word)
+        } else if let Some(next) = cobra::find_subcommand(command_tree::leaf(&path), profile, word)
             && place.args == 0
         {
             path.push(next);

@@ -1,11 +1,9 @@
-//! The command tree and command lookup, after spf13/cobra as kubeadm uses it.
+//! kubeadm's commands, as a tree for [`cobra::find`].
 
 use std::borrow::Cow;
 use std::rc::Rc;
 
 use cobra::pflag::{FlagSet, Kind, Spec};
-use cobra::{first_argument, suggestions};
-use golang::quote::quote;
 use posix::LocalFuture;
 
 use crate::context::Context;
@@ -85,62 +83,36 @@ impl Command {
     pub(crate) fn words(self, usage: &'static str, words_max: usize) -> Command {
         Command { usage, words_max, ..self }
     }
-
-    fn is_called(&self, word: &str) -> bool {
-        self.name == word || self.aliases.contains(&word)
-    }
 }
 
 const HELP: Spec = Spec::new("help", Kind::Bool, "false", "help for").short('h');
 
-/// A command that was found, and the words that are left for it.
-pub(crate) struct Found<'c> {
-    pub(crate) command: &'c Command,
-    /// `kubeadm init phase`
-    pub(crate) path: String,
-    pub(crate) flags: FlagSet,
-    pub(crate) words: Vec<String>,
-}
+pub(crate) type Found<'c> = cobra::Match<'c, Command>;
 
-/// The flags of the last command in `line`, a path from the root.
-fn flags_of(line: &[&Command]) -> FlagSet {
-    let mut flags = FlagSet::default();
-    let mut declare = |specs: &[&'static Spec], inherited| {
-        specs.iter().for_each(|spec| flags.declare(std::slice::from_ref(*spec), inherited));
-    };
-    let Some((own, above)) = line.split_last() else { return flags };
-    declare(&own.flags, false);
-    declare(&own.shared, false);
-    declare(&[&HELP], false);
-    above.iter().rev().for_each(|command| declare(&command.shared, true));
-    flags
-}
+impl cobra::Command for Command {
+    type Context = ();
 
-/// Resolves the leading words to a command.
-///
-/// # Errors
-/// The message for an unknown command.
-pub(crate) fn find<'c>(root: &'c Command, words: &[String]) -> Result<Found<'c>, String> {
-    let (mut line, mut words) = (vec![root], words.to_vec());
-    let mut path = root.name.to_string();
-    loop {
-        let command = *line.last().unwrap_or(&root);
-        let flags = flags_of(&line);
-        let at = first_argument(&words, &flags);
-        let word = at.map(|at| words[at].clone()).unwrap_or_default();
-        let Some(next) = command.below.iter().find(|next| next.is_called(&word)) else {
-            if at.is_some() && line.len() == 1 {
-                let names = command.below.iter().map(|command| command.name);
-                let hint = suggestions(names, &word);
-                return Err(format!(
-                    "unknown command {} for \"{path}\"{hint}",
-                    quote(word.as_bytes())
-                ));
-            }
-            return Ok(Found { command, path, flags, words });
+    fn name(&self) -> &str {
+        self.name
+    }
+
+    fn has_alias(&self, word: &str) -> bool {
+        self.aliases.contains(&word)
+    }
+
+    fn subcommands(&self, (): ()) -> impl Iterator<Item = &Self> {
+        self.below.iter()
+    }
+
+    fn flag_set(&self, parents: &[&Self], (): ()) -> FlagSet {
+        let mut flags = FlagSet::default();
+        let mut declare = |specs: &[&'static Spec], inherited| {
+            specs.iter().for_each(|spec| flags.declare(std::slice::from_ref(*spec), inherited));
         };
-        words.remove(at.unwrap_or_default());
-        path = format!("{path} {}", next.name);
-        line.push(next);
+        declare(&self.flags, false);
+        declare(&self.shared, false);
+        declare(&[&HELP], false);
+        parents.iter().rev().for_each(|command| declare(&command.shared, true));
+        flags
     }
 }

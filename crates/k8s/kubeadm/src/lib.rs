@@ -61,7 +61,7 @@ pub fn find(name: &str) -> Option<Program> {
 /// The completions after these words; `None` if they are invalid.
 pub fn outline(words: &[String]) -> Option<Outline> {
     let root = commands::tree();
-    let found = command::find(&root, words).ok()?;
+    let found = cobra::find(&root, (), words).ok()?;
     let is_there = |command: &&command::Command| !matches!(command.run, Run::Absent);
     let below = found.command.below.iter().filter(is_there);
     let below = below.map(|command| (command.name, command.short.to_string())).collect();
@@ -82,7 +82,7 @@ async fn kubeadm(process: Process) -> ToolResult {
 
 async fn run(process: Process) -> Outcome {
     let root = commands::tree();
-    let mut found = command::find(&root, &process.texts())?;
+    let mut found = cobra::find(&root, (), &process.texts())?;
     let command = found.command;
     if let Run::Absent = command.run {
         return Err(Failure::absent(found.path));

@@ -1,8 +1,6 @@
-//! Command lookup, after spf13/cobra: separates command names from flag values and reports unknown
-//! commands. Left out: plugins and long help texts.
+//! kubectl's commands, as a tree for [`cobra::find`]. Left out: plugins and long help texts.
 
 use cobra::pflag::{FlagSet, Spec};
-use cobra::{first_argument, suggestions};
 use posix::LocalFuture;
 
 use crate::context::Context;
@@ -45,27 +43,29 @@ impl Command {
     pub(crate) fn below(self, below: Vec<Command>) -> Command {
         Command { below, ..self }
     }
+}
 
-    fn is_called(&self, word: &str) -> bool {
-        self.name == word || self.aliases.contains(&word)
+pub(crate) type Found<'c> = cobra::Match<'c, Command>;
+
+impl cobra::Command for Command {
+    type Context = ();
+
+    fn name(&self) -> &str {
+        self.name
     }
-}
 
-/// The matched command and its remaining arguments.
-pub(crate) struct Found<'c> {
-    pub(crate) command: &'c Command,
-    /// `kubectl create deployment`
-    pub(crate) path: String,
-    pub(crate) flags: FlagSet,
-    pub(crate) words: Vec<String>,
-}
+    fn has_alias(&self, word: &str) -> bool {
+        self.aliases.contains(&word)
+    }
 
-/// Descends the tree while the arguments name subcommands. Fails on an unknown command.
-pub(crate) fn find<'c>(root: &'c Command, words: &[String]) -> Result<Found<'c>, String> {
-    let flags_of = |command: &Command| {
+    fn subcommands(&self, (): ()) -> impl Iterator<Item = &Self> {
+        self.below.iter()
+    }
+
+    fn flag_set(&self, _parents: &[&Self], (): ()) -> FlagSet {
         let mut flags = FlagSet::default();
-        let own = command.flags.iter().copied();
-        let more = match command.run {
+        let own = self.flags.iter().copied();
+        let more = match self.run {
             Run::Generator(generator) => generator.flags,
             _ => &[],
         };
@@ -77,29 +77,7 @@ pub(crate) fn find<'c>(root: &'c Command, words: &[String]) -> Result<Found<'c>,
             flags.declare(specs, true);
         }
         flags
-    };
-    let mut found = Found {
-        command: root,
-        path: root.name.into(),
-        flags: flags_of(root),
-        words: words.to_vec(),
-    };
-    while let Some(at) = first_argument(&found.words, &found.flags) {
-        let word = &found.words[at];
-        let Some(next) = found.command.below.iter().find(|command| command.is_called(word)) else {
-            if found.path != root.name {
-                break;
-            }
-            let quoted = golang::quote::quote(word.as_bytes());
-            let hint = suggestions(root.below.iter().map(|command| command.name), word);
-            return Err(format!("unknown command {quoted} for \"{}\"{hint}", root.name));
-        };
-        found.words.remove(at);
-        found.path = format!("{} {}", found.path, next.name);
-        found.flags = flags_of(next);
-        found.command = next;
     }
-    Ok(found)
 }
 
 const HELP: &[Spec] = &[Spec::new("help", cobra::pflag::Kind::Bool, "false", "").short('h')];

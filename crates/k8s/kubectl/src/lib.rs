@@ -50,7 +50,7 @@ pub fn find(name: &str) -> Option<Program> {
 /// invalid.
 pub fn outline(words: &[String]) -> Option<Outline> {
     let root = commands::tree();
-    let found = command_tree::find(&root, words).ok()?;
+    let found = cobra::find(&root, (), words).ok()?;
     let is_there = |command: &&command_tree::Command| !matches!(command.run, Run::Absent);
     let below = found.command.below.iter().filter(is_there);
     let below = below.map(|command| (command.name, String::new())).collect();
@@ -77,7 +77,7 @@ async fn run(process: Process) -> Outcome {
         words.remove(0);
         words.push("--help".into());
     }
-    let mut found = command_tree::find(&root, &words)?;
+    let mut found = cobra::find(&root, (), &words)?;
     if let Run::Absent = found.command.run {
         return Err(Failure::not_here(&found.path));
     }

@@ -7,7 +7,6 @@ mod help;
 
 use apimachinery::{ResourceExt, Value, kinds, protobuf, yaml};
 use cobra::pflag::{FlagSet, Kind, Spec};
-use cobra::suggestions;
 use posix::{Process, ToolResult};
 
 /// Each command, and whether the lab has it.
@@ -100,8 +99,7 @@ pub(crate) async fn auger(process: Process) -> ToolResult {
             process.fail(1, format!("{name} is not in this lab")).await
         }
         name => {
-            let near = suggestions(COMMANDS.iter().map(|(name, _)| *name), name);
-            let why = format!("unknown command \"{name}\" for \"auger\"{near}");
+            let why = cobra::unknown_command("auger", COMMANDS.iter().map(|(name, _)| *name), name);
             process.err(format!("Error: {why}\nRun 'auger --help' for usage.\n")).await?;
             process.out(format!("{why}\n")).await?;
             Ok(1)

@@ -1,7 +1,7 @@
 //! Checks that every command and flag of the real kubectl is either implemented or reported as not
 //! in this lab. Run with `--nocapture` for the lists.
 
-use crate::command_tree::{Run, find};
+use crate::command_tree::Run;
 use crate::commands;
 use crate::commands::absent::{IDLE, given, is_absent};
 
@@ -17,7 +17,7 @@ fn every_command_and_flag_is_known_or_named_as_absent() {
     for line in ALL.lines() {
         let (path, flags) = line.split_once(": ").unwrap_or((line.trim_end_matches(':'), ""));
         let words: Vec<String> = path.split(' ').skip(1).map(String::from).collect();
-        let found = match find(&root, &words) {
+        let found = match cobra::find(&root, (), &words) {
             Ok(found) if found.path == path => found,
             // Subcommands of an unimplemented command are unimplemented too.
             Ok(found) if matches!(found.command.run, Run::Absent) => {
@@ -71,7 +71,8 @@ fn unimplemented_flags_are_rejected_by_name() {
         ("get --bogus", None),
     ] {
         let words: Vec<String> = line.split(' ').map(String::from).collect();
-        let mut found = find(&root, &words).unwrap_or_else(|why| panic!("{line}: {why}"));
+        let mut found =
+            cobra::find(&root, (), &words).unwrap_or_else(|why| panic!("{line}: {why}"));
         let why = found.flags.parse(&found.words).err();
         assert_eq!(given(&found.path, &found.flags, why.as_deref()).as_deref(), told, "{line}");
     }

@@ -131,19 +131,9 @@ fn suggestions<'n>(names: impl Iterator<Item = &'n str>, word: &str) -> String {
     if lines.is_empty() { lines } else { format!("\n\nDid you mean this?\n{lines}") }
 }
 
-/// The Levenshtein distance.
+/// The Levenshtein distance, in bytes as in cobra.
 fn distance(a: &str, b: &str) -> usize {
-    let b: Vec<char> = b.chars().collect();
-    let mut last: Vec<usize> = (0..=b.len()).collect();
-    for (row, left) in a.chars().enumerate() {
-        let mut next = vec![row + 1];
-        for (at, right) in b.iter().enumerate() {
-            let changed = last[at] + usize::from(left != *right);
-            next.push(changed.min(last[at + 1] + 1).min(next[at] + 1));
-        }
-        last = next;
-    }
-    last[b.len()]
+    strsim::generic_levenshtein(&a.as_bytes().to_vec(), &b.as_bytes().to_vec())
 }
 
 #[cfg(test)]

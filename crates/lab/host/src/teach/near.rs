@@ -14,7 +14,7 @@ pub(super) fn nearest<'a>(
     let mut best: Option<(usize, &str)> = None;
     let mut alone = true;
     for name in names {
-        let distance = distance(typed, name);
+        let distance = strsim::osa_distance(typed, name);
         match best {
             _ if distance > limit || name == typed => {}
             Some((least, _)) if distance > least => {}
@@ -23,26 +23,6 @@ pub(super) fn nearest<'a>(
         }
     }
     best.filter(|_| alone).map(|(_, name)| name)
-}
-
-/// The edit distance between two words, in characters.
-fn distance(left: &str, right: &str) -> usize {
-    let left: Vec<char> = left.chars().collect();
-    let right: Vec<char> = right.chars().collect();
-    let mut before: Vec<usize> = Vec::new();
-    let mut row: Vec<usize> = (0..=right.len()).collect();
-    for (i, a) in left.iter().enumerate() {
-        let mut next = vec![i + 1];
-        for (j, b) in right.iter().enumerate() {
-            let mut least = (row[j] + usize::from(a != b)).min(row[j + 1] + 1).min(next[j] + 1);
-            if i > 0 && j > 0 && *a == right[j - 1] && left[i - 1] == *b {
-                least = least.min(before[j - 1] + 1);
-            }
-            next.push(least);
-        }
-        before = std::mem::replace(&mut row, next);
-    }
-    row[right.len()]
 }
 
 #[cfg(test)]
@@ -58,7 +38,7 @@ mod tests {
             ("gte", "get", 1),
             ("a", "a", 0),
         ] {
-            assert_eq!(distance(left, right), edits, "{left} {right}");
+            assert_eq!(strsim::osa_distance(left, right), edits, "{left} {right}");
         }
         let names = ["etcd", "etcdctl", "get", "cat", "cut"];
         for (typed, name) in [

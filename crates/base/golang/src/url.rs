@@ -1,6 +1,8 @@
 //! URLs as net/url reads them, and peer URLs as etcd's client checks them before it sends any
 //! (`types.NewURLs`). Left out: userinfo, and decoding percent escapes in hosts and paths.
 
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, percent_encode};
+
 use super::quote::quote;
 
 /// The parts of a URL that a client uses.
@@ -111,17 +113,49 @@ fn check(text: &str) -> Result<(), String> {
 
 /// Decodes percent escapes and `+` in a query component.
 pub fn unescaped(text: &str) -> String {
-    let (mut bytes, mut rest) = (Vec::new(), text.as_bytes());
-    while let [first, after @ ..] = rest {
-        let code = after.get(..2).and_then(|two| std::str::from_utf8(two).ok());
-        let code = code.and_then(|two| u8::from_str_radix(two, 16).ok());
-        (rest, _) = match (first, code) {
-            (b'%', Some(code)) => (&after[2..], bytes.push(code)),
-            (b'+', _) => (after, bytes.push(b' ')),
-            _ => (after, bytes.push(*first)),
-        };
-    }
-    String::from_utf8_lossy(&bytes).into_owned()
+    percent_decode_str(&text.replace('+', " ")).decode_utf8_lossy().into_owned()
+}
+
+/// `url.PathUnescape`. Go keeps invalid UTF-8, which is replaced here as in Go's JSON.
+pub fn path_unescape(text: &str) -> Result<String, String> {
+    check_escapes(text).map(|()| percent_decode_str(text).decode_utf8_lossy().into_owned())
+}
+
+/// `url.QueryUnescape`: like [`unescaped`], but an invalid escape is an error.
+pub fn query_unescape(text: &str) -> Result<String, String> {
+    check_escapes(text).map(|()| unescaped(text))
+}
+
+fn check_escapes(text: &str) -> Result<(), String> {
+    let invalid = invalid_escape(text).map(String::from_utf8_lossy);
+    invalid.map_or(Ok(()), |escape| Err(format!("invalid URL escape {escape:?}")))
+}
+
+const COMPONENT: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~');
+const PATH: &AsciiSet = &COMPONENT
+    .remove(b'$')
+    .remove(b'&')
+    .remove(b'+')
+    .remove(b',')
+    .remove(b'/')
+    .remove(b':')
+    .remove(b';')
+    .remove(b'=')
+    .remove(b'@');
+
+/// Escapes everything except the unreserved characters of RFC 3986.
+pub fn escape_component(bytes: &[u8]) -> String {
+    percent_encode(bytes, COMPONENT).to_string()
+}
+
+/// `url.QueryEscape`.
+pub fn query_escape(text: &(impl AsRef<[u8]> + ?Sized)) -> String {
+    escape_component(text.as_ref()).replace("%20", "+")
+}
+
+/// A path as `URL.EscapedPath` writes it.
+pub fn escape_path(path: &[u8]) -> String {
+    percent_encode(path, PATH).to_string()
 }
 
 #[cfg(test)]

@@ -9,6 +9,7 @@ use miniz_oxide::deflate::core::{
 };
 use miniz_oxide::inflate::TINFLStatus;
 use miniz_oxide::inflate::core::{DecompressorOxide, decompress, inflate_flags};
+use percent_encoding::percent_decode;
 
 use crate::file::Uploads;
 use crate::read::read;
@@ -80,7 +81,8 @@ pub fn is_fragment(hash: &str) -> bool {
 /// the link are ignored.
 pub fn decode(link: &str) -> Decoded {
     // Link scanners in mail systems encode a URL that may already be encoded.
-    let mut link = percent_decoded(&percent_decoded(link.as_bytes()));
+    let link: Vec<u8> = percent_decode(link.as_bytes()).collect();
+    let mut link: Vec<u8> = percent_decode(&link).collect();
     link.retain(|byte| byte.is_ascii_graphic() && *byte != b'>' && *byte != b'\\');
     let start = link.windows(3).position(|it| it == b"#s=").map_or(0, |at| at + 1);
     let Some(text) = link[start..].strip_prefix(PREFIX.as_bytes()) else {
@@ -137,22 +139,6 @@ fn inflate(data: &[u8]) -> (Vec<u8>, Option<Problem>) {
         TINFLStatus::HasMoreOutput => (Vec::new(), Some(Problem::TooLarge(Limit::Bytes))),
         _ => (text, Some(Problem::Altered)),
     }
-}
-
-fn percent_decoded(mut text: &[u8]) -> Vec<u8> {
-    let digit = |byte: &u8| char::from(*byte).to_digit(16);
-    let mut bytes = Vec::with_capacity(text.len());
-    while let [first, rest @ ..] = text {
-        text = rest;
-        bytes.push(match (first, rest.first().and_then(digit), rest.get(1).and_then(digit)) {
-            (b'%', Some(high), Some(low)) => {
-                text = &rest[2..];
-                (high * 16 + low) as u8
-            }
-            _ => *first,
-        });
-    }
-    bytes
 }
 
 #[cfg(test)]

@@ -313,7 +313,7 @@ fn answer(pages: &dyn Pages, request: &Request) -> Answer {
 
 /// Turns a request path into a name below the root, or `None` when it is malformed or would leave it.
 fn file_name(path: &str) -> Option<String> {
-    let decoded = percent_decode(path)?;
+    let decoded = percent_encoding::percent_decode_str(path).decode_utf8().ok()?;
     let inner = decoded.strip_prefix('/')?;
     if inner.is_empty() {
         return Some("index.html".into());
@@ -325,21 +325,6 @@ fn file_name(path: &str) -> Option<String> {
         true => Some(inner.to_owned()),
         false => None,
     }
-}
-
-fn percent_decode(text: &str) -> Option<String> {
-    let mut bytes = text.bytes();
-    let mut decoded = Vec::new();
-    while let Some(byte) = bytes.next() {
-        if byte == b'%' {
-            let hex = [bytes.next()?, bytes.next()?];
-            let hex = std::str::from_utf8(&hex).ok()?;
-            decoded.push(u8::from_str_radix(hex, 16).ok()?);
-        } else {
-            decoded.push(byte);
-        }
-    }
-    String::from_utf8(decoded).ok()
 }
 
 /// Whether a list such as `gzip;q=0.5, br` names the coding and does not refuse it.

@@ -4,6 +4,7 @@
 
 use bytes::{Buf as _, BufMut as _, Bytes, BytesMut};
 use http::{HeaderMap, HeaderName, HeaderValue};
+use percent_encoding::{AsciiSet, CONTROLS, percent_decode, utf8_percent_encode};
 use proto::{Code, Status};
 
 pub const CONTENT_TYPE: HeaderValue = HeaderValue::from_static("application/grpc");
@@ -105,11 +106,8 @@ pub fn put_status(headers: &mut HeaderMap, result: Result<(), &Status>) {
         return;
     };
     headers.insert(STATUS, (status.code as u16).into());
-    let escape = |byte: u8| match byte {
-        b' '..=b'~' if byte != b'%' => char::from(byte).to_string(),
-        _ => format!("%{byte:02X}"),
-    };
-    if let Ok(text) = status.message.bytes().map(escape).collect::<String>().try_into() {
+    const ESCAPED: &AsciiSet = &CONTROLS.add(b'%');
+    if let Ok(text) = utf8_percent_encode(&status.message, ESCAPED).to_string().try_into() {
         headers.insert(MESSAGE, text);
     }
 }
@@ -123,22 +121,7 @@ pub fn status_of(headers: &HeaderMap) -> Option<Result<(), Status>> {
     let at = number.parse::<usize>().ok().and_then(|number| number.checked_sub(1));
     let code = at.and_then(|at| CODES.get(at)).copied().unwrap_or(Code::Unknown);
     let text = headers.get(MESSAGE).map_or(&[][..], HeaderValue::as_bytes);
-    Some(Err(Status::new(code, unescape(text))))
-}
-
-/// Decodes `%XX`, and keeps a malformed escape as it is.
-fn unescape(mut text: &[u8]) -> String {
-    let mut bytes = Vec::with_capacity(text.len());
-    let digit = |byte: &u8| char::from(*byte).to_digit(16);
-    while let [first, rest @ ..] = text {
-        let escaped = match rest {
-            [high, low, ..] if *first == b'%' => digit(high).zip(digit(low)),
-            _ => None,
-        };
-        bytes.push(escaped.map_or(*first, |(high, low)| (high * 16 + low) as u8));
-        text = &rest[if escaped.is_some() { 2 } else { 0 }..];
-    }
-    String::from_utf8_lossy(&bytes).into_owned()
+    Some(Err(Status::new(code, percent_decode(text).decode_utf8_lossy().into_owned())))
 }
 
 #[cfg(test)]
@@ -190,7 +173,7 @@ mod tests {
             let mut frames = Frames::new(usize::MAX);
             frames.add(&bytes);
             while let Ok(Some(_)) = frames.take() {}
-            unescape(&bytes);
+            let _ = percent_decode(&bytes).decode_utf8_lossy();
         }
 
         #[test]

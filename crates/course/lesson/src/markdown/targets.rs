@@ -1,6 +1,8 @@
 //! Validates the targets of links and images. A link must not run code, and an image must not make
 //! the page contact another server.
 
+use percent_encoding::percent_decode_str;
+
 use crate::sources::{IMAGE_TYPES, Images};
 
 /// The URL that the page links to.
@@ -20,7 +22,8 @@ pub(super) fn link(url: &str) -> Result<String, String> {
 
 /// The published name of an image that a text in `dir` refers to.
 pub(super) fn image(url: &str, dir: &str, images: &Images) -> Result<String, String> {
-    let name = percent_decode(url.trim_start_matches("./"));
+    // Editors write a space in a file name as `%20`.
+    let name = percent_decode_str(url.trim_start_matches("./")).decode_utf8_lossy();
     if name.starts_with('/') || name.contains(':') || name.split('/').any(|part| part == "..") {
         return Err(format!(
             "the image `{url}` is not in the lesson's directory; copy it there and use its file name"
@@ -35,17 +38,4 @@ pub(super) fn image(url: &str, dir: &str, images: &Images) -> Result<String, Str
             Err(format!("the name of the image `{url}` must end in {}", IMAGE_TYPES.join(", ")))
         }
     }
-}
-
-/// Editors write a space in a file name as `%20`.
-fn percent_decode(text: &str) -> String {
-    let mut parts = text.split('%');
-    let mut bytes = parts.next().unwrap_or_default().as_bytes().to_vec();
-    for part in parts {
-        match part.get(..2).and_then(|hex| u8::from_str_radix(hex, 16).ok()) {
-            Some(byte) => bytes.extend([byte].into_iter().chain(part[2..].bytes())),
-            None => bytes.extend([b'%'].into_iter().chain(part.bytes())),
-        }
-    }
-    String::from_utf8_lossy(&bytes).into_owned()
 }

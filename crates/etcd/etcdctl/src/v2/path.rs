@@ -1,6 +1,8 @@
 //! Paths and queries of requests: Go's `path.Clean`, etcd's canonical form, and the escapes of
 //! net/url.
 
+use golang::url;
+
 /// `pathutil.CanonicalURLPath`: rooted, without empty, `.` and `..` segments; a slash at the end
 /// stays.
 pub(super) fn canonical(path: &str) -> String {
@@ -20,29 +22,13 @@ pub(super) fn canonical(path: &str) -> String {
 
 /// A path in a URL.
 pub(super) fn escape_path(path: &str) -> String {
-    escape(&golang::strings::uncarry(path), b"-_.~$&+,/:;=@", false)
+    url::escape_path(&golang::strings::uncarry(path))
 }
 
 /// `url.Values.Encode`, for names that need no escapes and come in order.
 pub(super) fn encode(values: &[(&str, &[u8])]) -> String {
-    let pair = |(name, value): &(&str, &[u8])| format!("{name}={}", escape(value, b"-_.~", true));
+    let pair = |(name, value): &(&str, &[u8])| format!("{name}={}", url::query_escape(value));
     values.iter().map(pair).collect::<Vec<_>>().join("&")
-}
-
-fn escape(bytes: &[u8], plain: &[u8], blank_is_plus: bool) -> String {
-    const DIGITS: &[u8; 16] = b"0123456789ABCDEF";
-    let mut text = String::with_capacity(bytes.len());
-    for &byte in bytes {
-        if byte.is_ascii_alphanumeric() || plain.contains(&byte) {
-            text.push(char::from(byte));
-        } else if byte == b' ' && blank_is_plus {
-            text.push('+');
-        } else {
-            let digit = |nibble: u8| char::from(DIGITS[usize::from(nibble)]);
-            text.extend(['%', digit(byte >> 4), digit(byte & 15)]);
-        }
-    }
-    text
 }
 
 #[cfg(test)]

@@ -3,10 +3,11 @@
 //! Left out: concurrent eviction. Pods are evicted one at a time.
 
 use apimachinery::{ResourceExt, Value};
+use golang::url::query_escape;
 use serde_json::json;
 
 use super::change::send;
-use crate::client::{Request, escaped};
+use crate::client::Request;
 use crate::context::{Context, DryRun};
 use crate::describe::{Describer, controller, unix_s};
 use crate::failure::{Failure, Outcome, all};
@@ -132,10 +133,11 @@ async fn empty(context: &Context, node: &Target, dry_run: DryRun) -> Outcome {
         shows_events: false,
         chunk_size: context.flags.int("chunk-size"),
     };
-    let mut terms = format!("fieldSelector={}", escaped(&format!("spec.nodeName={}", node.name)));
+    let mut terms =
+        format!("fieldSelector={}", query_escape(&format!("spec.nodeName={}", node.name)));
     let selector = context.flags.text("pod-selector");
     if !selector.is_empty() {
-        terms += &format!("&labelSelector={}", escaped(selector));
+        terms += &format!("&labelSelector={}", query_escape(selector));
     }
     let (mut going, mut warnings, mut faults) = (Vec::new(), Vec::new(), Vec::new());
     for pod in describer.list("/api/v1/pods", &terms).await? {

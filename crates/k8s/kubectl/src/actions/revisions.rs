@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 
 use apimachinery::{ResourceExt, Value, kinds, strategic};
+use golang::url::query_escape;
 
-use crate::client::escaped;
 use crate::context::Context;
 use crate::describe::{Describer, is_controlled_by, selector};
 use crate::failure::{Failure, Outcome};
@@ -52,7 +52,7 @@ pub(super) async fn revisions(
         }
         "DaemonSet" | "StatefulSet" => {
             let path = format!("/apis/apps/v1/namespaces/{}/controllerrevisions", target.namespace);
-            let terms = escaped(&selector(&object["spec"]["selector"]));
+            let terms = query_escape(&selector(&object["spec"]["selector"]));
             let kept = describer.list(&path, &format!("labelSelector={terms}")).await;
             let kept = kept.map_err(|failure| {
                 let why = failure.text();

@@ -14,6 +14,7 @@ use std::rc::Rc;
 
 use apimachinery::status::Status;
 use apimachinery::{ResourceExt, Value};
+use golang::url::query_escape;
 use posix::Stream;
 use proto::http::{Header, Response};
 
@@ -269,26 +270,11 @@ pub(crate) fn query(pairs: &[(&str, &str)]) -> String {
     let mut pairs: Vec<_> = pairs.iter().filter(|(_, value)| !value.is_empty()).collect();
     pairs.sort_by_key(|(name, _)| *name);
     let texts: Vec<String> =
-        pairs.iter().map(|(name, value)| format!("{name}={}", escaped(value))).collect();
+        pairs.iter().map(|(name, value)| format!("{name}={}", query_escape(value))).collect();
     match texts.is_empty() {
         true => String::new(),
         false => format!("?{}", texts.join("&")),
     }
-}
-
-/// Escapes a query component like `url.QueryEscape`.
-pub(crate) fn escaped(text: &str) -> String {
-    let mut escaped = String::new();
-    for byte in text.bytes() {
-        match byte {
-            b'a'..=b'z' | b'A'..=b'Z' | b'0'..=b'9' | b'-' | b'_' | b'.' | b'~' => {
-                escaped.push(char::from(byte));
-            }
-            b' ' => escaped.push('+'),
-            _ => escaped.push_str(&format!("%{byte:02X}")),
-        }
-    }
-    escaped
 }
 
 /// The `Accept` header that requests a server-side `Table`.

@@ -4,11 +4,12 @@
 //! Left out: symbolic links and globs.
 
 use apimachinery::{ResourceExt, Value};
+use golang::url::query_escape;
 use posix::ustar::{self, Entry};
 use posix::{ByteString, Kind};
 
 use super::{exec, pods};
-use crate::client::{Client, Request, escaped, query};
+use crate::client::{Client, Request, query};
 use crate::context::Context;
 use crate::failure::{Failure, Outcome};
 use crate::files::go_error;
@@ -238,7 +239,7 @@ impl<'c> Remote<'c> {
         let flags = [("container", &*self.container), ("stderr", "true"), ("stdin", stdin)];
         let flags = query(&[&flags[..], &[("stdout", "true")]].concat());
         let words: String =
-            command.iter().map(|word| format!("command={}&", escaped(word))).collect();
+            command.iter().map(|word| format!("command={}&", query_escape(word))).collect();
         let request = Request::get(format!("{}/exec?{words}{}", self.pod.path(), &flags[1..]));
         let stream = self.client.open_stream(request).await?;
         if let Some(input) = input {

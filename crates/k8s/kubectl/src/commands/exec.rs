@@ -6,10 +6,11 @@ use std::pin::pin;
 use std::task::Poll;
 
 use apimachinery::{ResourceExt, Value};
+use golang::url::query_escape;
 use posix::Stream;
 
 use super::pods;
-use crate::client::{Request, escaped, query};
+use crate::client::{Request, query};
 use crate::context::Context;
 use crate::failure::{Failure, Outcome};
 use crate::requested::{Rules, find_words};
@@ -92,7 +93,7 @@ async fn join(context: &Context, verb: &str) -> Outcome {
         ("tty", yes(is_terminal)),
     ]);
     // Empty arguments must be sent too.
-    let command = context.dashed.iter().map(|word| format!("command={}&", escaped(word)));
+    let command = context.dashed.iter().map(|word| format!("command={}&", query_escape(word)));
     let command: String = command.collect();
     let request = Request::get(format!("{}/{verb}?{command}{}", pod.path(), &query[1..]));
     let stream = context.client().await?.open_stream(request).await?;

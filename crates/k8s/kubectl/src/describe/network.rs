@@ -1,12 +1,13 @@
 //! Describes services, endpoints, ingresses and ingress classes.
 
 use apimachinery::{ResourceExt, Value};
+use golang::url::query_escape;
 
 use super::config::{cluster_head, head};
 use super::page::Page;
 use super::related::Describer;
 use super::value::{joined, label_set, show, show_or};
-use crate::client::{Failure, escaped};
+use crate::client::Failure;
 
 pub(super) async fn service(describer: &Describer<'_>, service: &Value) -> Page {
     let (metadata, spec) = (&service["metadata"], &service["spec"]);
@@ -70,7 +71,7 @@ async fn slices(
     namespace: &str,
     service: &str,
 ) -> Result<Vec<Value>, Failure> {
-    let label = escaped(&format!("kubernetes.io/service-name={service}"));
+    let label = query_escape(&format!("kubernetes.io/service-name={service}"));
     let path = format!("/apis/discovery.k8s.io/v1/namespaces/{namespace}/endpointslices");
     describer.list(&path, &format!("labelSelector={label}")).await
 }

@@ -3,20 +3,22 @@
 //! Left out: devices (`ResourceSlice`).
 
 use apimachinery::{ResourceExt, Value};
+use golang::url::query_escape;
 
 use super::page::Page;
 use super::related::Describer;
 use super::resources::{Amounts, add, amounts, canonical, of_pod, percent};
 use super::time::{age, date};
 use super::value::{fields, joined};
-use crate::client::{Failure, escaped};
+use crate::client::Failure;
 use crate::quantity::Quantity;
 
 pub(super) async fn node(describer: &Describer<'_>, node: &Value) -> Result<Page, Failure> {
     let (metadata, spec, status) = (&node["metadata"], &node["spec"], &node["status"]);
     let name = metadata["name"].text();
     let terms = format!("spec.nodeName={name},status.phase!=Failed,status.phase!=Succeeded");
-    let pods = describer.list("/api/v1/pods", &format!("fieldSelector={}", escaped(&terms))).await;
+    let pods =
+        describer.list("/api/v1/pods", &format!("fieldSelector={}", query_escape(&terms))).await;
     let pods = match pods {
         Ok(pods) => Some(pods),
         Err(Failure::Status(status)) if status.reason == "Forbidden" => None,

@@ -2,11 +2,12 @@
 //! slices.
 
 use apimachinery::{ResourceExt, Value};
+use golang::url::query_escape;
 
 use super::page::Page;
 use super::time;
 use super::value::selector;
-use crate::client::{Api, Failure, escaped};
+use crate::client::{Api, Failure};
 
 /// The API client and options for describing objects.
 pub(crate) struct Describer<'a> {
@@ -43,7 +44,7 @@ impl Describer<'_> {
         loop {
             let mut parts = Vec::new();
             if !token.is_empty() {
-                parts.push(format!("continue={}", escaped(&token)));
+                parts.push(format!("continue={}", query_escape(&token)));
             }
             if !query.is_empty() {
                 parts.push(query.to_string());
@@ -77,7 +78,7 @@ impl Describer<'_> {
     pub(super) async fn pods(&self, object: &Value, terms: &str) -> Result<Counts, Failure> {
         let query = match terms {
             "" => String::new(),
-            terms => format!("labelSelector={}", escaped(terms)),
+            terms => format!("labelSelector={}", query_escape(terms)),
         };
         let namespace = object.namespace();
         let mut counts = Counts::default();
@@ -104,7 +105,7 @@ impl Describer<'_> {
     ) -> Result<(Vec<Value>, Option<Value>), Failure> {
         let namespace = deployment.namespace();
         let query =
-            format!("labelSelector={}", escaped(&selector(&deployment["spec"]["selector"])));
+            format!("labelSelector={}", query_escape(&selector(&deployment["spec"]["selector"])));
         let mut sets = self.in_namespace("/apis/apps/v1", "replicasets", namespace, &query).await?;
         sets.retain(|set| is_controlled_by(set, deployment));
         sets.sort_by_key(|set| {
@@ -146,7 +147,7 @@ impl Describer<'_> {
             "" => "/api/v1/events".to_string(),
             namespace => format!("/api/v1/namespaces/{namespace}/events"),
         };
-        let query = format!("fieldSelector={}", escaped(&terms.join(",")));
+        let query = format!("fieldSelector={}", query_escape(&terms.join(",")));
         // Like kubectl, silently show no events if listing them fails.
         Some(self.list(&path, &query).await.unwrap_or_default())
     }

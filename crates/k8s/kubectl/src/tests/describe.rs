@@ -4,6 +4,7 @@ use std::task::{Context, Poll, Waker};
 
 use apimachinery::status::Status;
 use apimachinery::{ResourceExt, Value, resources};
+use golang::url::unescaped;
 use serde_json::json;
 
 use super::{compare, recordings, words};
@@ -15,12 +16,6 @@ struct World(Vec<Value>);
 
 fn at<'v>(object: &'v Value, path: &str) -> &'v str {
     path.split('.').fold(object, |value, field| &value[field]).text()
-}
-
-fn unescaped(text: &str) -> String {
-    ["%3D=", "%2C,", "%2F/", "%21!"]
-        .iter()
-        .fold(text.to_string(), |text, pair| text.replace(&pair[..3], &pair[3..]))
 }
 
 impl World {

@@ -1,5 +1,6 @@
 //! Targets and forms, as Go's `net/url` and `Request.ParseForm` read them.
 
+use golang::url::{path_unescape, query_unescape};
 use proto::http::{Request, header};
 
 /// A request's path and query.
@@ -20,7 +21,7 @@ impl Target {
     /// Returns `None` if the path cannot be unescaped or is not absolute.
     pub(super) fn parse(target: &str) -> Option<Target> {
         let (path, query) = target.split_once('?').unwrap_or((target, ""));
-        let path = unescape(path, false).ok().filter(|path| path.starts_with('/'))?;
+        let path = path_unescape(path).ok().filter(|path| path.starts_with('/'))?;
         Some(Target { path, raw_query: query.to_owned() })
     }
 }
@@ -46,7 +47,7 @@ impl Form {
                 return Err("invalid semicolon separator in query".into());
             }
             let (name, value) = field.split_once('=').unwrap_or((field, ""));
-            self.fields.push((unescape(name, true)?, unescape(value, true)?));
+            self.fields.push((query_unescape(name)?, query_unescape(value)?));
         }
         Ok(())
     }
@@ -77,46 +78,6 @@ impl Form {
             Some(_) => None,
         }
     }
-}
-
-/// # Errors
-/// Go's message for an invalid escape.
-fn unescape(text: &str, plus_is_space: bool) -> Result<String, String> {
-    let bytes = text.as_bytes();
-    let hex = |at: usize| bytes.get(at).and_then(|b| char::from(*b).to_digit(16));
-    let mut out = Vec::with_capacity(bytes.len());
-    let mut at = 0;
-    while let Some(byte) = bytes.get(at) {
-        match byte {
-            b'%' => {
-                let (Some(high), Some(low)) = (hex(at + 1), hex(at + 2)) else {
-                    let shown = String::from_utf8_lossy(&bytes[at..bytes.len().min(at + 3)]);
-                    return Err(format!("invalid URL escape {shown:?}"));
-                };
-                out.push((high * 16 + low) as u8);
-                at += 2;
-            }
-            b'+' if plus_is_space => out.push(b' '),
-            byte => out.push(*byte),
-        }
-        at += 1;
-    }
-    // Strings in the log are UTF-8 here. Go keeps invalid bytes, but replaces them like this in
-    // JSON.
-    Ok(String::from_utf8_lossy(&out).into_owned())
-}
-
-/// A path as Go's `URL.EscapedPath` writes it.
-pub(super) fn escape_path(path: &str) -> String {
-    let mut out = String::with_capacity(path.len());
-    for byte in path.bytes() {
-        match byte {
-            b'a'..=b'z' | b'A'..=b'Z' | b'0'..=b'9' => out.push(char::from(byte)),
-            _ if b"-_.~$&+,/:;=@".contains(&byte) => out.push(char::from(byte)),
-            byte => out.push_str(&format!("%{byte:02X}")),
-        }
-    }
-    out
 }
 
 #[cfg(test)]

@@ -405,7 +405,8 @@ fn redirect(target: &Target) -> Option<HttpResponse> {
         return None;
     }
     let query = if target.raw_query.is_empty() { "" } else { "?" };
-    let location = format!("{}{query}{}", form::escape_path(&clean), target.raw_query);
+    let location =
+        format!("{}{query}{}", golang::url::escape_path(clean.as_bytes()), target.raw_query);
     let link = location.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
     let link = link.replace('"', "&#34;").replace('\'', "&#39;");
     let body = format!("<a href=\"{link}\">Moved Permanently</a>.\n\n");

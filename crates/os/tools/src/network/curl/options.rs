@@ -2,6 +2,7 @@
 //! next argument and each option is applied as it is read, so that the first error is the one
 //! reported.
 
+use golang::url::escape_component;
 use posix::{Process, carry, duration_us, uncarry};
 
 /// The parsed command line.
@@ -292,25 +293,12 @@ async fn read(process: &Process, name: &str) -> Result<Vec<u8>, String> {
 
 /// `text`, `=text`, `name=text`, `@file` or `name@file`.
 async fn urlencoded(process: &Process, value: &str) -> Result<String, String> {
-    let Some(at) = value.find(['=', '@']) else { return Ok(escape(&uncarry(value))) };
+    let Some(at) = value.find(['=', '@']) else { return Ok(escape_component(&uncarry(value))) };
     let (name, rest) = (&value[..at], &value[at + 1..]);
     let bytes = match value.as_bytes()[at] {
         b'@' => read(process, rest).await?,
         _ => uncarry(rest),
     };
     let equals = if name.is_empty() { "" } else { "=" };
-    Ok(format!("{name}{equals}{}", escape(&bytes)))
-}
-
-fn escape(bytes: &[u8]) -> String {
-    let mut out = String::new();
-    for byte in bytes {
-        match byte {
-            b'a'..=b'z' | b'A'..=b'Z' | b'0'..=b'9' | b'-' | b'_' | b'.' | b'~' => {
-                out.push(char::from(*byte));
-            }
-            byte => out.push_str(&format!("%{byte:02X}")),
-        }
-    }
-    out
+    Ok(format!("{name}{equals}{}", escape_component(&bytes)))
 }

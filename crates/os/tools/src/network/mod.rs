@@ -9,6 +9,7 @@ mod nc;
 mod netstat;
 mod ss;
 pub mod ssh;
+mod url;
 mod wget;
 
 use crate::{Tool, tool};

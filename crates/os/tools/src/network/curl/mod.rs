@@ -18,6 +18,7 @@ use proto::http::{Header, METHOD, Request, Response, header};
 
 use crate::network::connect::{is_open, limited};
 use crate::network::internet;
+use crate::network::url::{Syntax, Url, UrlError};
 use options::{NOT_HERE, Options};
 use output::Progress;
 
@@ -32,64 +33,11 @@ const RETRY_PAUSE_US_MAX: u64 = 600_000_000;
 const VERSION: &str = "curl 7.88.1 (x86_64-pc-linux-gnu) libcurl/7.88.1 OpenSSL/3.0.19\n\
                        Release-Date: 2023-02-20\nProtocols: http https\n";
 
-/// Parts of a URL.
-struct Url {
-    is_secure: bool,
-    host: String,
-    port: u16,
-    /// `name:password`, from before an `@`.
-    user: Option<String>,
-    /// Path and query.
-    target: String,
-}
-
-impl Url {
-    fn parse(text: &str) -> Result<Url, Failure> {
-        let (scheme, rest) = text.split_once("://").unwrap_or(("http", text));
-        match scheme {
-            "http" | "https" => {}
-            _ => return Err(unsupported(scheme)),
-        }
-        let end = rest.find(['/', '?', '#']).unwrap_or(rest.len());
-        let (authority, target) = rest.split_at(end);
-        let target = target.split('#').next().unwrap_or_default();
-        let target =
-            if target.starts_with('/') { target.to_string() } else { format!("/{target}") };
-        if target.contains([' ', '\t', '\n']) {
-            return Err(Failure(3, "URL using bad/illegal format or missing URL".into()));
-        }
-        let (user, authority) = match authority.rsplit_once('@') {
-            Some((user, authority)) => (Some(user.to_string()), authority),
-            None => (None, authority),
-        };
-        let (host, port) = match authority.rsplit_once(':') {
-            Some((host, port)) => match port.parse() {
-                Ok(port) => (host, port),
-                Err(_) => {
-                    let text = "URL using bad/illegal format or missing URL";
-                    return Err(Failure(3, text.into()));
-                }
-            },
-            None if scheme == "https" => (authority, 443),
-            None => (authority, 80),
-        };
-        if host.is_empty() {
-            return Err(Failure(3, "URL using bad/illegal format or missing URL".into()));
-        }
-        Ok(Url { is_secure: scheme == "https", host: host.to_string(), port, user, target })
-    }
-
-    fn text(&self) -> String {
-        let scheme = if self.is_secure { "https" } else { "http" };
-        format!("{scheme}://{}{}", self.authority(), self.target)
-    }
-
-    fn authority(&self) -> String {
-        match self.port {
-            80 if !self.is_secure => self.host.clone(),
-            443 if self.is_secure => self.host.clone(),
-            port => format!("{}:{port}", self.host),
-        }
+fn parse_url(text: &str) -> Result<Url, Failure> {
+    match Url::parse(text, Syntax::Curl) {
+        Ok(url) if !url.target.contains([' ', '\t', '\n']) => Ok(url),
+        Err(UrlError::Scheme(scheme)) => Err(unsupported(scheme)),
+        _ => Err(Failure(3, "URL using bad/illegal format or missing URL".into())),
     }
 }
 
@@ -202,7 +150,7 @@ impl Transfer<'_> {
         let redirects_max = self.options.redirects_max.unwrap_or(REDIRECTS_MAX);
         let mut text = url.to_string();
         for redirects in 0..=redirects_max {
-            let url = match Url::parse(&text) {
+            let url = match parse_url(&text) {
                 Ok(url) if url.is_secure || !self.options.https_only => url,
                 Ok(_) => return Ok(Err(unsupported("http"))),
                 Err(failure) => return Ok(Err(failure)),

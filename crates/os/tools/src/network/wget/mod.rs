@@ -20,6 +20,7 @@ use crate::human::human;
 use crate::network::connect::limited;
 use crate::network::curl::reason;
 use crate::network::internet;
+use crate::network::url::{Syntax, Url, UrlError};
 
 const HTTPS_ONLY: char = '\u{1}';
 const PROGRESS: char = '\u{2}';
@@ -99,42 +100,12 @@ enum Ended {
     TryAgain,
 }
 
-struct Url {
-    scheme: String,
-    host: String,
-    port: u16,
-    target: String,
-}
-
-impl Url {
-    fn parse(text: &str) -> Result<Url, String> {
-        let (scheme, rest) = text.split_once("://").unwrap_or(("http", text));
-        let usual = match scheme {
-            "http" => 80,
-            "https" => 443,
-            _ => return Err(format!("{text}: Unsupported scheme ‘{scheme}’.")),
-        };
-        let (authority, target) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
-        let (host, port) = match authority.rsplit_once(':') {
-            Some((host, port)) => {
-                (host, port.parse().map_err(|_| format!("{text}: Bad port number."))?)
-            }
-            None => (authority, usual),
-        };
-        if host.is_empty() {
-            return Err(format!("{text}: Invalid host name."));
-        }
-        let target = if target.is_empty() { "/" } else { target };
-        Ok(Url { scheme: scheme.into(), host: host.into(), port, target: target.into() })
-    }
-
-    fn text(&self) -> String {
-        let port = match (self.scheme.as_str(), self.port) {
-            ("http", 80) | ("https", 443) => String::new(),
-            (_, port) => format!(":{port}"),
-        };
-        format!("{}://{}{port}{}", self.scheme, self.host, self.target)
-    }
+fn parse_url(text: &str) -> Result<Url, String> {
+    Url::parse(text, Syntax::Wget).map_err(|error| match error {
+        UrlError::Scheme(scheme) => format!("{text}: Unsupported scheme ‘{scheme}’."),
+        UrlError::Host => format!("{text}: Invalid host name."),
+        UrlError::Port => format!("{text}: Bad port number."),
+    })
 }
 
 /// One run over its URLs.
@@ -215,7 +186,7 @@ impl Wget<'_> {
     }
 
     async fn fetch(&self, text: &str) -> Result<i32, Exit> {
-        let mut url = match Url::parse(text) {
+        let mut url = match parse_url(text) {
             Ok(url) => url,
             Err(why) => {
                 self.process.err(format!("{why}\n")).await?;
@@ -233,7 +204,7 @@ impl Wget<'_> {
             self.say("Spider mode enabled. Check if remote file exists.\n").await?;
         }
         for _ in 0..REDIRECTS_MAX {
-            if self.options.has(HTTPS_ONLY) && url.scheme != "https" {
+            if self.options.has(HTTPS_ONLY) && !url.is_secure {
                 // With `--https-only`, wget silently skips other URLs.
                 return Ok(0);
             }
@@ -253,7 +224,7 @@ impl Wget<'_> {
             match header(&response.headers, "Location") {
                 Some(place) if (300..400).contains(&response.status) => {
                     self.say(format!("Location: {place} [following]\n")).await?;
-                    url = match Url::parse(place) {
+                    url = match parse_url(place) {
                         Ok(next) => next,
                         Err(_) => Url { target: place.into(), ..url },
                     };
@@ -323,7 +294,7 @@ impl Wget<'_> {
             served => served.flatten(),
         };
         self.say(format!("--{}--  {again}{}\n", self.now("%F %T"), url.text())).await?;
-        let is_secure = url.scheme == "https";
+        let is_secure = url.is_secure;
         if is_secure && self.trust.get().is_none() {
             let _ = self.trust.set(self.trust().await?);
         }

@@ -1,8 +1,10 @@
 //! A small static file server on loopback.
 //!
 //! It serves files from [`Pages`] in the best encoding that the client accepts, and sends the
-//! page's security policy with every response. It uses only threads and `std::net`. Left out:
-//! ranges, uploads, TLS, directory listings.
+//! page's security policy with every response. Left out: ranges, uploads, TLS, directory listings.
+//!
+//! It uses threads and hyper's parser, `httparse`, instead of hyper itself. Every build waits for
+//! xtask, which depends on this crate and would otherwise have to compile tokio and hyper first.
 
 use std::borrow::Cow;
 use std::io::{self, BufRead, BufReader, Read, Write};
@@ -197,30 +199,37 @@ struct Request {
 
 fn read_request(reader: &mut impl BufRead) -> io::Result<Head> {
     let mut head = reader.take(HEAD_BYTES_MAX);
-    let mut line = Vec::new();
-    if head.read_until(b'\n', &mut line)? == 0 {
-        return Ok(Head::End);
-    }
-    let Some(mut request) = parse_request_line(&line) else { return Ok(Head::Bad(400)) };
-    let mut hosts = 0;
-    let old = line.trim_ascii_end().ends_with(b"1.0");
-    request.close = old;
-    loop {
-        line.clear();
-        if head.read_until(b'\n', &mut line)? == 0 || !line.ends_with(b"\n") {
-            return Ok(Head::Bad(if head.limit() == 0 { 431 } else { 400 }));
+    let (mut bytes, mut lines) = (Vec::new(), 0);
+    while !bytes.ends_with(b"\n\r\n") && !bytes.ends_with(b"\n\n") {
+        if head.read_until(b'\n', &mut bytes)? == 0 {
+            let status = if head.limit() == 0 { 431 } else { 400 };
+            return Ok(if bytes.is_empty() { Head::End } else { Head::Bad(status) });
         }
-        // Values may hold any byte above 127, as in the cookie of another program on this host.
-        let text = String::from_utf8_lossy(line.trim_ascii_end());
-        if text.is_empty() {
+        lines += 1;
+        // A client that does not speak HTTP may never send an empty line.
+        if lines == 1 && httparse::Request::new(&mut []).parse(&bytes).is_err() {
             break;
         }
-        let Some((name, value)) = text.split_once(':') else { return Ok(Head::Bad(400)) };
-        if name.is_empty() || !name.bytes().all(|byte| byte.is_ascii_graphic()) {
-            return Ok(Head::Bad(400));
-        }
-        let value = value.trim();
-        match name.to_ascii_lowercase().as_str() {
+    }
+    Ok(parse_request(&bytes, lines).map_or(Head::Bad(400), Head::Request))
+}
+
+fn parse_request(bytes: &[u8], lines: usize) -> Option<Request> {
+    let mut headers = vec![httparse::EMPTY_HEADER; lines];
+    let mut head = httparse::Request::new(&mut headers);
+    head.parse(bytes).ok().filter(httparse::Status::is_complete)?;
+    let target = match head.path?.strip_prefix("http://") {
+        Some(rest) => rest.find('/').map_or("/", |at| &rest[at..]),
+        None => head.path?,
+    };
+    let path = target.split(['?', '#']).next().filter(|path| path.starts_with('/'))?.into();
+    let (method, is_http_1_0) = (head.method?.into(), head.version? == 0);
+    let mut request = Request { method, path, close: is_http_1_0, ..Request::default() };
+    let mut hosts = 0;
+    for header in head.headers.iter() {
+        // Values may hold any byte above 127, as in the cookie of another program on this host.
+        let value = &*String::from_utf8_lossy(header.value);
+        match header.name.to_ascii_lowercase().as_str() {
             "host" => hosts += 1,
             "accept-encoding" => request.accept_encoding = value.to_owned(),
             "if-none-match" => request.if_none_match = value.to_owned(),
@@ -232,32 +241,7 @@ fn read_request(reader: &mut impl BufRead) -> io::Result<Head> {
             _ => {}
         }
     }
-    if hosts != 1 && !old {
-        return Ok(Head::Bad(400));
-    }
-    Ok(Head::Request(request))
-}
-
-/// `GET /path?query HTTP/1.1`; an absolute target loses its scheme and authority.
-fn parse_request_line(line: &[u8]) -> Option<Request> {
-    let text = std::str::from_utf8(line.strip_suffix(b"\n")?).ok()?.trim_end_matches('\r');
-    let mut words = text.split(' ');
-    let (method, target, version) = (words.next()?, words.next()?, words.next()?);
-    let known = version == "HTTP/1.1" || version == "HTTP/1.0";
-    let plain = !method.is_empty() && method.bytes().all(|b| b.is_ascii_uppercase());
-    if words.next().is_some() || !known || !plain {
-        return None;
-    }
-    let path = match target.strip_prefix("http://") {
-        Some(rest) => rest.find('/').map_or("/", |at| &rest[at..]),
-        None => target,
-    };
-    let path = path.split(['?', '#']).next().unwrap_or("");
-    (path.starts_with('/')).then(|| Request {
-        method: method.to_owned(),
-        path: path.to_owned(),
-        ..Request::default()
-    })
+    (hosts == 1 || is_http_1_0).then_some(request)
 }
 
 fn has_token(list: &str, token: &str) -> bool {

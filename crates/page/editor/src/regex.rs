@@ -1,38 +1,16 @@
-//! vim's regular expressions within one line, as a backtracking matcher with a step limit.
+//! vim's regular expressions within one line, compiled for [`regex_backtrack`].
 //!
 //! Supported: `. * ^ $ [] \+ \= \? \{n,m} \{-} \( \) \%( \| \< \> \1 \zs \ze`, the character
 //! classes, and `\c \C \v \V \m`. Anything else is an error, never a literal.
 
 use crate::buffer::{is_blank, is_word};
+use regex_backtrack::{Class, Matcher, Op, alternate, capture, repeat};
 use std::cell::Cell;
 
 /// The steps that one command may spend on a pattern.
 const STEPS_MAX: usize = 20_000_000;
 const PROGRAM_MAX: usize = 5_000;
 const NESTING_MAX: usize = 20;
-
-type Class = fn(char) -> bool;
-
-#[derive(Clone)]
-enum Op {
-    Char(char),
-    Set {
-        ranges: Vec<(char, char)>,
-        classes: Vec<Class>,
-        is_negated: bool,
-    },
-    LineStart,
-    LineEnd,
-    WordStart,
-    WordEnd,
-    Save(usize),
-    Backreference(usize),
-    /// Continues at the first relative address, and at the second if that fails.
-    Split(isize, isize),
-    Jump(isize),
-    /// Fails unless input was consumed since this slot was saved, which ends empty loops.
-    Progress(usize),
-}
 
 pub(crate) struct Regex {
     program: Vec<Op>,
@@ -52,14 +30,13 @@ impl Match {
     pub(crate) fn group<'a>(&self, number: usize, line: &'a [char]) -> &'a [char] {
         match number {
             0 => &line[self.start..self.end],
-            _ => group(&self.slots, number, line),
+            _ => capture(line, &self.slots, 2 * number).unwrap_or_default(),
         }
     }
 }
 
-fn group<'a>(slots: &[Option<usize>], number: usize, line: &'a [char]) -> &'a [char] {
-    let span = slots[2 * number].zip(slots[2 * number + 1]);
-    span.and_then(|(start, end)| line.get(start..end)).unwrap_or_default()
+fn in_word(c: Option<&char>) -> bool {
+    c.copied().is_some_and(is_word)
 }
 
 const CLASSES: [(char, &str, Class); 11] = [
@@ -137,7 +114,7 @@ impl Parser<'_> {
         let mut ops = Vec::new();
         while !self.is_branch_end() {
             let atom = self.atom(ops.is_empty(), depth)?;
-            let is_anchor = matches!(atom[..], [] | [Op::LineStart]);
+            let is_anchor = matches!(atom[..], [] | [Op::Start]);
             ops.extend(if is_anchor { atom } else { self.repeated(atom)? });
             if ops.len() > PROGRAM_MAX {
                 return Err("E339: Pattern too long".into());
@@ -145,10 +122,7 @@ impl Parser<'_> {
         }
         if self.peek().0 == Token::Special('|') {
             self.next();
-            let others = self.alternatives(depth + 1)?;
-            ops.insert(0, Op::Split(1, ops.len() as isize + 2));
-            ops.push(Op::Jump(others.len() as isize + 1));
-            ops.extend(others);
+            ops = alternate(ops, self.alternatives(depth + 1)?);
         }
         Ok(ops)
     }
@@ -163,11 +137,11 @@ impl Parser<'_> {
         };
         Ok(vec![match c {
             '.' => class(|_| true, false),
-            '^' if is_first => Op::LineStart,
-            '$' if self.is_branch_end() => Op::LineEnd,
+            '^' if is_first => Op::Start,
+            '$' if self.is_branch_end() => Op::Assert(|_, after| after.is_empty()),
             '^' | '$' | '*' | '~' => Op::Char(c),
-            '<' => Op::WordStart,
-            '>' => Op::WordEnd,
+            '<' => Op::Assert(|before, after| !in_word(before.last()) && in_word(after.first())),
+            '>' => Op::Assert(|before, after| in_word(before.last()) && !in_word(after.first())),
             't' => Op::Char('\t'),
             'r' => Op::Char('\r'),
             'e' => Op::Char('\x1b'),
@@ -183,7 +157,9 @@ impl Parser<'_> {
             '%' if self.eat('(') => return self.group(depth),
             'z' if self.eat('s') => Op::Save(0),
             'z' if self.eat('e') => Op::Save(1),
-            '1'..='9' => Op::Backreference(c as usize - '0' as usize),
+            '1'..='9' => {
+                Op::Backreference { slot: 2 * (c as usize - '0' as usize), matches_unset: true }
+            }
             'c' | 'C' | 'v' | 'V' | 'm' => {
                 match c {
                     'v' => self.magic = VERY_MAGIC,
@@ -271,26 +247,10 @@ impl Parser<'_> {
         if max.unwrap_or(0).max(min).saturating_mul(atom.len()) > PROGRAM_MAX {
             return Err("E339: Pattern too long".into());
         }
-        let split = |skip| if is_lazy { Op::Split(skip, 1) } else { Op::Split(1, skip) };
-        let length = atom.len() as isize;
-        let mut ops: Vec<Op> = (0..min).flat_map(|_| atom.clone()).collect();
-        for _ in min..max.unwrap_or(0) {
-            ops.push(split(length + 1));
-            ops.extend(atom.clone());
-        }
-        if max.is_none() {
-            ops.extend([split(length + 4), Op::Save(self.slots)]);
-            ops.extend(atom);
-            ops.extend([Op::Progress(self.slots), Op::Jump(-length - 3)]);
-            self.slots += 1;
-        }
-        Ok(ops)
+        let guard = [Op::Save(self.slots), Op::FailIfAt(self.slots)];
+        self.slots += usize::from(max.is_none());
+        Ok(repeat(&atom, min, max, is_lazy, Some(guard)))
     }
-}
-
-enum Backtrack {
-    Retry { op: usize, col: usize },
-    Restore { slot: usize, value: Option<usize> },
 }
 
 impl Regex {
@@ -320,10 +280,14 @@ impl Regex {
 
     /// The first match that starts at or after `from`.
     pub(crate) fn find(&self, line: &[char], from: usize) -> Option<Match> {
-        // A failed attempt restores the slots and empties the stack, so both can be reused.
-        let (mut slots, mut stack) = (vec![None; self.slots], Vec::new());
-        let (start, end) = (from..=line.len())
-            .find_map(|start| Some((start, self.run(line, start, &mut slots, &mut stack)?)))?;
+        let mut matcher = Matcher::new(line, self.slots, STEPS_MAX);
+        matcher.steps = self.steps.get();
+        if self.ignores_case {
+            matcher.case_fold = Some(|c, test| c.to_lowercase().chain(c.to_uppercase()).any(test));
+        }
+        let found = (from..=line.len()).find_map(|at| Some((at, matcher.run(&self.program, at)?)));
+        self.steps.set(matcher.steps);
+        let ((start, end), slots) = (found?, matcher.slots);
         let start = slots[0].unwrap_or(start);
         Some(Match { start, end: slots[1].unwrap_or(end).max(start), slots })
     }
@@ -343,69 +307,5 @@ impl Regex {
             }
         }
         all
-    }
-
-    fn any_case(&self, c: char, test: impl Fn(char) -> bool) -> bool {
-        test(c) || self.ignores_case && c.to_lowercase().chain(c.to_uppercase()).any(test)
-    }
-
-    fn run(
-        &self,
-        line: &[char],
-        mut col: usize,
-        slots: &mut [Option<usize>],
-        stack: &mut Vec<Backtrack>,
-    ) -> Option<usize> {
-        let mut at = 0;
-        while let Some(op) = self.program.get(at) {
-            self.steps.set(self.steps.get() + 1);
-            if self.steps.get() > STEPS_MAX {
-                return None;
-            }
-            let here = line.get(col).copied();
-            let word_sides = || (col > 0 && is_word(line[col - 1]), here.is_some_and(is_word));
-            let mut next = at + 1;
-            let consumed = match op {
-                Op::Char(c) => here.filter(|here| self.any_case(*here, |it| it == *c)).map(|_| 1),
-                Op::Set { ranges, classes, is_negated } => {
-                    let in_range = |c| ranges.iter().any(|(low, high)| (*low..=*high).contains(&c));
-                    let has = |c| self.any_case(c, in_range) || classes.iter().any(|test| test(c));
-                    here.filter(|c| has(*c) != *is_negated).map(|_| 1)
-                }
-                Op::LineStart => (col == 0).then_some(0),
-                Op::LineEnd => here.is_none().then_some(0),
-                Op::WordStart => (word_sides() == (false, true)).then_some(0),
-                Op::WordEnd => (word_sides() == (true, false)).then_some(0),
-                Op::Progress(slot) => (slots[*slot] != Some(col)).then_some(0),
-                Op::Backreference(number) => {
-                    let text = group(slots, *number, line);
-                    line[col..].starts_with(text).then_some(text.len())
-                }
-                Op::Save(slot) => {
-                    stack
-                        .push(Backtrack::Restore { slot: *slot, value: slots[*slot].replace(col) });
-                    Some(0)
-                }
-                Op::Split(first, second) => {
-                    stack.push(Backtrack::Retry { op: at.wrapping_add_signed(*second), col });
-                    next = at.wrapping_add_signed(*first);
-                    Some(0)
-                }
-                Op::Jump(offset) => {
-                    next = at.wrapping_add_signed(*offset);
-                    Some(0)
-                }
-            };
-            (at, col) = match consumed {
-                Some(length) => (next, col + length),
-                None => loop {
-                    match stack.pop()? {
-                        Backtrack::Retry { op, col } => break (op, col),
-                        Backtrack::Restore { slot, value } => slots[slot] = value,
-                    }
-                },
-            };
-        }
-        Some(col)
     }
 }

@@ -54,6 +54,7 @@ pub fn is_pure(path: &str) -> bool {
         "base/executor/",
         "base/golang/",
         "base/primitives/",
+        "base/regex-backtrack/",
         "etcd/",
         "sim/",
         "os/",

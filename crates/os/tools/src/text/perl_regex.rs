@@ -1,43 +1,16 @@
-//! Perl regular expressions for `grep -P`: a backtracking matcher with lookaround and `\K`.
+//! Perl regular expressions for `grep -P`, with lookaround and `\K`, for [`regex_backtrack`].
 //!
 //! Left out: Unicode properties, recursion, conditionals, verbs, and the options `x` and `U`.
 
+use std::cell::LazyCell;
+
 use posix::limits::{REGEX_STEPS, SYNTAX_NESTING};
 use posix::pattern::class_contains;
+use regex_backtrack::{Assertion, Matcher, Op, alternate, repeat};
 
 pub(super) struct PerlRegex {
     program: Vec<Op>,
     slots: usize,
-}
-
-/// An instruction. Jumps are relative, so that a repetition can copy its body.
-#[derive(Clone)]
-enum Op {
-    /// One character in these ranges or, if negated, outside them.
-    Set {
-        ranges: Vec<(char, char)>,
-        negated: bool,
-        ignore_case: bool,
-    },
-    /// Continues at the first offset, and at the second if that fails.
-    Split(isize, isize),
-    Jump(isize),
-    /// Records the position in a slot. Slot 0 is the start of the match, which `\K` moves.
-    Save(usize),
-    /// Leaves a loop, by this offset, if the position is still the one in the slot.
-    ExitIfAt(usize, isize),
-    /// Matches the text between this slot and the next again.
-    Backreference(usize),
-    /// An anchor or boundary, by the letter of its escape, or `^` and `$` for lines.
-    Assert(char),
-    Look {
-        body: Vec<Op>,
-        negated: bool,
-    },
-    /// Matches its body without backtracking into it later.
-    Atomic(Vec<Op>),
-    /// Moves back by this many characters, for a lookbehind.
-    Back(usize),
 }
 
 /// Instructions, with the number of characters that they match if that is fixed.
@@ -70,21 +43,27 @@ impl PerlRegex {
 
     /// The byte ranges of the first `most` matches.
     pub(super) fn find(&self, text: &str, most: usize) -> Result<Vec<(usize, usize)>, String> {
+        let chars: Vec<char> = text.chars().collect();
+        let mut matcher = Matcher::new(&chars, self.slots, REGEX_STEPS.max);
         let (mut found, mut start) = (Vec::new(), 0);
-        while start <= text.len() && found.len() < most {
-            let mut matcher = Matcher { text, slots: vec![usize::MAX; self.slots], steps: 0 };
-            matcher.slots[0] = start;
-            let next = start + text[start..].chars().next().map_or(1, char::len_utf8);
-            let end = matcher.run(&self.program, start)?;
-            found.extend(end.map(|end| (matcher.slots[0].min(end), end)));
-            start = end.map_or(next, |end| end.max(next));
+        let offsets = LazyCell::new(|| Vec::from_iter(text.char_indices().map(|(at, _)| at)));
+        let offset = |at: usize| offsets.get(at).copied().unwrap_or(text.len());
+        while start <= chars.len() && found.len() < most {
+            matcher.slots.fill(None);
+            matcher.steps = 0;
+            let end = matcher.run(&self.program, start);
+            REGEX_STEPS.check(matcher.steps)?;
+            // `\K` saves another start of the match in slot 0.
+            let first = matcher.slots[0].unwrap_or(start);
+            found.extend(end.map(|end| (offset(first.min(end)), offset(end))));
+            start = end.unwrap_or(0).max(start + 1);
         }
         Ok(found)
     }
 }
 
-fn set(ranges: Vec<(char, char)>, negated: bool) -> Op {
-    Op::Set { ranges, negated, ignore_case: false }
+fn is_word_boundary(before: &[char], after: &[char]) -> bool {
+    before.last().copied().is_some_and(is_word) != after.first().copied().is_some_and(is_word)
 }
 
 /// The ranges of a POSIX class, or of all other characters.
@@ -114,8 +93,8 @@ impl Parser<'_> {
         loop {
             let (mut ops, mut width) = (Vec::new(), Some(0usize));
             while !self.rest.is_empty() && !self.rest.starts_with(['|', ')']) {
-                let atom = self.atom()?;
-                let (more, more_width) = self.repeated(atom)?;
+                let (atom, atom_width) = self.atom()?;
+                let (more, more_width) = self.repeated(atom, atom_width)?;
                 ops.extend(more);
                 width = width.zip(more_width).map(|(a, b)| a + b);
                 if ops.len() > OPS_MAX {
@@ -127,11 +106,8 @@ impl Parser<'_> {
             }
             let code = match all {
                 None => (ops, width),
-                Some((mut first, first_width)) => {
-                    first.insert(0, Op::Split(1, first.len() as isize + 2));
-                    first.push(Op::Jump(ops.len() as isize + 1));
-                    first.extend(ops);
-                    (first, width.filter(|_| width == first_width))
+                Some((first, first_width)) => {
+                    (alternate(first, ops), width.filter(|_| width == first_width))
                 }
             };
             if !self.eat("|") {
@@ -156,7 +132,7 @@ impl Parser<'_> {
         Some((least, most))
     }
 
-    fn repeated(&mut self, (body, width): Code) -> Result<Code, String> {
+    fn repeated(&mut self, body: Vec<Op>, width: Option<usize>) -> Result<Code, String> {
         let Some((least, most)) = self.quantifier() else { return Ok((body, width)) };
         if most.is_some_and(|most| most < least) {
             return Err("numbers out of order in {} quantifier".into());
@@ -165,28 +141,10 @@ impl Parser<'_> {
             return Err(TOO_LARGE.into());
         }
         let is_lazy = self.eat("?");
-        let split = |exit: isize| if is_lazy { Op::Split(exit, 1) } else { Op::Split(1, exit) };
-        let length = body.len() as isize;
-        let mut ops: Vec<Op> = (0..least).flat_map(|_| body.iter().cloned()).collect();
-        match most {
-            Some(most) => {
-                for left in (1..=(most - least) as isize).rev() {
-                    ops.push(split(left * (length + 1)));
-                    ops.extend_from_slice(&body);
-                }
-            }
-            None if width.is_some_and(|width| width > 0) => {
-                ops.push(split(length + 2));
-                ops.extend(body);
-                ops.push(Op::Jump(-length - 1));
-            }
-            None => {
-                ops.extend([split(length + 4), Op::Save(self.slots)]);
-                ops.extend(body);
-                ops.extend([Op::ExitIfAt(self.slots, 2), Op::Jump(-length - 3)]);
-                self.slots += 1;
-            }
-        }
+        let needs_guard = most.is_none() && width.is_none_or(|width| width == 0);
+        let guard = needs_guard.then_some([Op::Save(self.slots), Op::SkipIfAt(self.slots)]);
+        self.slots += usize::from(needs_guard);
+        let mut ops = repeat(&body, least, most, is_lazy, guard);
         if !is_lazy && self.eat("+") {
             ops = vec![Op::Atomic(ops)];
         }
@@ -194,35 +152,49 @@ impl Parser<'_> {
     }
 
     fn atom(&mut self) -> Result<Code, String> {
-        let assertion = |kind| Ok((vec![Op::Assert(kind)], Some(0)));
+        let assertion = |test: Assertion| Ok((vec![Op::Assert(test)], Some(0)));
         let is_multiline = self.options.contains('m');
-        let (ranges, negated) = match self.next().unwrap_or_default() {
+        let (mut ranges, is_negated) = match self.next().unwrap_or_default() {
             '(' => return self.group(),
             '*' | '+' | '?' => return Err("quantifier does not follow a repeatable item".into()),
-            '^' => return assertion(if is_multiline { '^' } else { 'A' }),
-            '$' => return assertion(if is_multiline { '$' } else { 'z' }),
+            '^' if is_multiline => return assertion(|before, _| matches!(before, [] | [.., '\n'])),
+            '$' if is_multiline => return assertion(|_, after| matches!(after, [] | ['\n', ..])),
+            '^' => return Ok((vec![Op::Start], Some(0))),
+            '$' => return assertion(|_, after| after.is_empty()),
             '.' if self.options.contains('s') => (Vec::new(), true),
             '.' => (vec![('\n', '\n')], true),
             '[' => self.bracket()?,
             '\\' => match self.next().ok_or("\\ at end of pattern")? {
                 'K' => return Ok((vec![Op::Save(0)], Some(0))),
-                kind @ ('A' | 'z' | 'Z' | 'b' | 'B') => return assertion(kind),
+                'A' => return Ok((vec![Op::Start], Some(0))),
+                'z' => return assertion(|_, after| after.is_empty()),
+                'Z' => return assertion(|_, after| matches!(after, [] | ['\n'])),
+                'b' => return assertion(is_word_boundary),
+                'B' => return assertion(|before, after| !is_word_boundary(before, after)),
                 'Q' => {
                     let (text, rest) = self.rest.split_once("\\E").unwrap_or((self.rest, ""));
                     self.rest = rest;
-                    let ops = text.chars().map(|c| set(vec![(c, c)], false)).collect();
+                    let ops = text.chars().map(Op::Char).collect();
                     return Ok((ops, Some(text.chars().count())));
                 }
                 digit @ '1'..='9' => {
                     let slot = self.groups.get(digit as usize - '1' as usize);
-                    let slot = slot.ok_or("reference to non-existent subpattern")?;
-                    return Ok((vec![Op::Backreference(*slot)], None));
+                    let slot = *slot.ok_or("reference to non-existent subpattern")?;
+                    return Ok((vec![Op::Backreference { slot, matches_unset: false }], None));
                 }
                 letter => (self.escape(letter)?, false),
             },
             c => (vec![(c, c)], false),
         };
-        Ok((vec![Op::Set { ranges, negated, ignore_case: self.options.contains('i') }], Some(1)))
+        if self.options.contains('i') {
+            for (lower, upper) in ('a'..='z').zip('A'..='Z') {
+                let has = |c| ranges.iter().any(|(low, high)| (*low..=*high).contains(&c));
+                if has(lower) != has(upper) {
+                    ranges.extend([(lower, lower), (upper, upper)]);
+                }
+            }
+        }
+        Ok((vec![Op::Set { ranges, classes: Vec::new(), is_negated }], Some(1)))
     }
 
     /// The characters that a backslash and `letter` stand for.
@@ -346,86 +318,4 @@ fn size(ops: &[Op]) -> usize {
         _ => 0,
     };
     ops.len() + ops.iter().map(nested).sum::<usize>()
-}
-
-struct Matcher<'a> {
-    text: &'a str,
-    slots: Vec<usize>,
-    steps: usize,
-}
-
-/// What to do when the current path fails.
-enum Backtrack {
-    Retry { op: usize, at: usize },
-    Restore { slot: usize, at: usize },
-}
-
-impl Matcher<'_> {
-    /// The end of the match that starts at byte `at`.
-    fn run(&mut self, program: &[Op], mut at: usize) -> Result<Option<usize>, String> {
-        let (mut next, mut stack) = (0, Vec::new());
-        while let Some(op) = program.get(next) {
-            self.steps += 1;
-            REGEX_STEPS.check(self.steps)?;
-            let (before, after) = self.text.split_at(at);
-            let mut offset = 1;
-            let moved = match op {
-                Op::Set { ranges, negated, ignore_case } => {
-                    let has = |c: char| ranges.iter().any(|(from, to)| (*from..=*to).contains(&c));
-                    let fits = |c: &char| {
-                        let cases = [c.to_ascii_lowercase(), c.to_ascii_uppercase()];
-                        (has(*c) || *ignore_case && cases.into_iter().any(has)) != *negated
-                    };
-                    after.chars().next().filter(fits).map(|c| at + c.len_utf8())
-                }
-                Op::Split(first, second) => {
-                    stack.push(Backtrack::Retry { op: next.wrapping_add_signed(*second), at });
-                    offset = *first;
-                    Some(at)
-                }
-                Op::ExitIfAt(slot, _) if self.slots[*slot] != at => Some(at),
-                Op::Jump(to) | Op::ExitIfAt(_, to) => {
-                    offset = *to;
-                    Some(at)
-                }
-                Op::Save(slot) => {
-                    let old = std::mem::replace(&mut self.slots[*slot], at);
-                    stack.push(Backtrack::Restore { slot: *slot, at: old });
-                    Some(at)
-                }
-                Op::Backreference(slot) => {
-                    let group = self.text.get(self.slots[*slot]..self.slots[slot + 1]);
-                    group.filter(|group| after.starts_with(group)).map(|group| at + group.len())
-                }
-                Op::Assert(kind) => match kind {
-                    'A' => before.is_empty(),
-                    'z' => after.is_empty(),
-                    'Z' => after.is_empty() || after == "\n",
-                    '^' => before.is_empty() || before.ends_with('\n'),
-                    '$' => after.is_empty() || after.starts_with('\n'),
-                    kind => {
-                        (before.ends_with(is_word) != after.starts_with(is_word)) == (*kind == 'b')
-                    }
-                }
-                .then_some(at),
-                Op::Look { body, negated } => {
-                    (self.run(body, at)?.is_some() != *negated).then_some(at)
-                }
-                Op::Atomic(body) => self.run(body, at)?,
-                Op::Back(0) => Some(at),
-                Op::Back(count) => before.char_indices().nth_back(count - 1).map(|(at, _)| at),
-            };
-            (next, at) = match moved {
-                Some(at) => (next.wrapping_add_signed(offset), at),
-                None => loop {
-                    match stack.pop() {
-                        None => return Ok(None),
-                        Some(Backtrack::Retry { op, at }) => break (op, at),
-                        Some(Backtrack::Restore { slot, at }) => self.slots[slot] = at,
-                    }
-                },
-            };
-        }
-        Ok(Some(at))
-    }
 }

@@ -5,8 +5,9 @@
 
 use std::collections::BTreeMap;
 
+use golang::unmarshal::Value;
 use proto::{Profile, Release};
-use saphyr_parser::{Event, Parser, ScalarStyle};
+use yaml_tree::{Node, ScalarStyle, ScanError, load_first};
 
 use super::given::FlagError;
 use super::table;
@@ -14,48 +15,37 @@ use super::values::{Kind, parse_integer, urls};
 
 type Values = BTreeMap<String, String>;
 
-/// A YAML value, typed as after conversion to JSON.
-#[derive(Clone, Debug, PartialEq)]
-enum Node {
-    Null,
-    Bool(bool),
-    Number(String),
-    Text(String),
-    List(Vec<Node>),
-    Map(Vec<(String, Node)>),
+fn json_type(value: &Value) -> &'static str {
+    match value {
+        Value::Null => "null",
+        Value::Bool(_) => "bool",
+        Value::Number(_) => "number",
+        Value::Text(_) => "string",
+        Value::Array(_) => "array",
+        Value::Object(_) => "object",
+    }
 }
 
-impl Node {
-    fn kind(&self) -> &'static str {
-        match self {
-            Node::Null => "null",
-            Node::Bool(_) => "bool",
-            Node::Number(_) => "number",
-            Node::Text(_) => "string",
-            Node::List(_) => "array",
-            Node::Map(_) => "object",
-        }
+/// Types a scalar as the conversion to JSON does.
+fn resolve(text: &str, style: ScalarStyle) -> Value {
+    if style != ScalarStyle::Plain {
+        return Value::Text(text.to_string());
     }
-
-    fn of(text: &str, style: ScalarStyle) -> Node {
-        if style != ScalarStyle::Plain {
-            return Node::Text(text.to_string());
+    match text {
+        "" | "~" | "null" | "Null" | "NULL" => Value::Null,
+        "true" | "True" | "TRUE" | "y" | "Y" | "yes" | "Yes" | "YES" | "on" | "On" | "ON" => {
+            Value::Bool(true)
         }
-        match text {
-            "" | "~" | "null" | "Null" | "NULL" => Node::Null,
-            "true" | "True" | "TRUE" | "y" | "Y" | "yes" | "Yes" | "YES" | "on" | "On" | "ON" => {
-                Node::Bool(true)
+        "false" | "False" | "FALSE" | "n" | "N" | "no" | "No" | "NO" | "off" | "Off" | "OFF" => {
+            Value::Bool(false)
+        }
+        _ => match parse_integer(text).filter(|number| *number != i128::MIN) {
+            Some(number) => Value::Number(number.to_string()),
+            None if is_number(text) => {
+                Value::Number(text.parse::<f64>().unwrap_or_default().to_string())
             }
-            "false" | "False" | "FALSE" | "n" | "N" | "no" | "No" | "NO" | "off" | "Off"
-            | "OFF" => Node::Bool(false),
-            _ => match parse_integer(text).filter(|number| *number != i128::MIN) {
-                Some(number) => Node::Number(number.to_string()),
-                None if is_number(text) => {
-                    Node::Number(text.parse::<f64>().unwrap_or_default().to_string())
-                }
-                None => Node::Text(text.to_string()),
-            },
-        }
+            None => Value::Text(text.to_string()),
+        },
     }
 }
 
@@ -90,23 +80,25 @@ const FLAGS_ONLY: [&str; 9] = [
 /// Parses a configuration file into flag values.
 pub(crate) fn read(release: Release, bytes: &[u8]) -> Result<Values, FlagError> {
     let text = String::from_utf8_lossy(bytes);
-    let node = parse(text.trim_start_matches('\u{feff}'))
-        .map_err(|why| FlagError::Early(format!("error converting YAML to JSON: yaml: {why}")))?;
-    let pairs = match node {
-        Node::Map(pairs) => pairs,
-        Node::Null | Node::List(_) => Vec::new(),
-        other => return Err(mistyped(other.kind(), "value", "embed.configYAML")),
+    let (root, _) = load_first(text.trim_start_matches('\u{feff}')).map_err(|error| {
+        let why = error.go_message(syntax_error);
+        FlagError::Early(format!("error converting YAML to JSON: {why}"))
+    })?;
+    let pairs = match to_json(&root) {
+        Value::Object(pairs) => pairs,
+        Value::Null | Value::Array(_) => Vec::new(),
+        other => return Err(mistyped(json_type(&other), "value", "embed.configYAML")),
     };
     let mut values = Values::new();
     for (key, node) in &pairs {
         // Go matches the names of fields without regard to case.
         let key = key.to_ascii_lowercase();
         let block = match node {
-            Node::Map(pairs) => &pairs[..],
-            Node::Null => continue,
+            Value::Object(pairs) => &pairs[..],
+            Value::Null => continue,
             _ if key.ends_with("-transport-security") => {
                 let place = field(release.profile, &key);
-                return Err(mistyped(node.kind(), &place, "embed.securityConfig"));
+                return Err(mistyped(json_type(node), &place, "embed.securityConfig"));
             }
             _ => &[],
         };
@@ -178,25 +170,25 @@ fn add(
     values: &mut Values,
     key: &str,
     flag: &str,
-    node: &Node,
+    node: &Value,
 ) -> Result<(), FlagError> {
     let Some(found) = table::find(release, flag) else { return Ok(()) };
     let go_type = go_type(release.profile, found);
     let wrong = |what: &str, go_type: &str| mistyped(what, &field(release.profile, key), go_type);
     let value = match (go_type, node) {
-        (_, Node::Null) => return Ok(()),
-        ("bool", Node::Bool(on)) => on.to_string(),
-        ("string", Node::Text(text)) => text.clone(),
-        ("[]string", Node::List(items)) => {
+        (_, Value::Null) => return Ok(()),
+        ("bool", Value::Bool(on)) => on.to_string(),
+        ("string", Value::Text(text)) => text.clone(),
+        ("[]string", Value::Array(items)) => {
             let texts = items.iter().map(|item| match item {
-                Node::Text(text) => Ok(text.as_str()),
-                Node::Null => Ok(""),
-                other => Err(wrong(other.kind(), "string")),
+                Value::Text(text) => Ok(text.as_str()),
+                Value::Null => Ok(""),
+                other => Err(wrong(json_type(other), "string")),
             });
             texts.collect::<Result<Vec<_>, _>>()?.join(",")
         }
-        ("bool" | "string" | "[]string", other) => return Err(wrong(other.kind(), go_type)),
-        (_, Node::Number(number)) => {
+        ("bool" | "string" | "[]string", other) => return Err(wrong(json_type(other), go_type)),
+        (_, Value::Number(number)) => {
             let unit = if found.kind == Kind::Duration { "ns" } else { "" };
             let value = format!("{number}{unit}");
             if number.contains('.') || found.kind.check(release.profile, &value).is_err() {
@@ -204,7 +196,7 @@ fn add(
             }
             value
         }
-        (_, other) => return Err(wrong(other.kind(), go_type)),
+        (_, other) => return Err(wrong(json_type(other), go_type)),
     };
     values.insert(flag.to_string(), value);
     Ok(())
@@ -247,87 +239,33 @@ fn mistyped(kind: &str, place: &str, go_type: &str) -> FlagError {
     ))
 }
 
-/// The first document. The error is go-yaml's.
-fn parse(text: &str) -> Result<Node, String> {
-    let mut events = Parser::new_from_str(text);
-    let mut next = || -> Result<Option<Event<'_>>, String> {
-        match events.next() {
-            None => Ok(None),
-            Some(Ok((event, _))) => Ok(Some(event)),
-            Some(Err(error)) => {
-                let why = error.info().rsplit(", ").next().unwrap_or_default();
-                // go-yaml counts lines from 0, adds 1 for scanner errors, and omits the number for
-                // the first line.
-                let line = error.marker().line().saturating_sub(1);
-                let scanned = usize::from(!error.info().starts_with("while parsing"));
-                Err(match line {
-                    0 => why.to_string(),
-                    line => format!("line {}: {why}", line + scanned),
-                })
-            }
-        }
-    };
-    // Maps and lists that are open, each with its anchor and the key that waits for a value.
-    let mut open: Vec<(Node, usize, Option<String>)> = Vec::new();
-    let mut anchors: BTreeMap<usize, Node> = BTreeMap::new();
-    loop {
-        let Some(event) = next()? else { return Ok(Node::Null) };
-        let (done, anchor) = match event {
-            Event::Scalar(text, style, anchor, _) => match open.last_mut() {
-                Some((Node::Map(_), _, key @ None)) => {
-                    *key = Some(text.to_string());
-                    continue;
-                }
-                _ => (Node::of(&text, style), anchor),
-            },
-            Event::MappingStart(anchor, _) => {
-                open.push((Node::Map(Vec::new()), anchor, None));
-                continue;
-            }
-            Event::SequenceStart(anchor, _) => {
-                open.push((Node::List(Vec::new()), anchor, None));
-                continue;
-            }
-            Event::MappingEnd | Event::SequenceEnd => match open.pop() {
-                Some((node, anchor, _)) => (node, anchor),
-                None => return Ok(Node::Null),
-            },
-            Event::Alias(anchor) => (anchors.get(&anchor).cloned().unwrap_or(Node::Null), 0),
-            Event::DocumentEnd | Event::StreamEnd => return Ok(Node::Null),
-            _ => continue,
-        };
-        if anchor != 0 {
-            anchors.insert(anchor, done.clone());
-        }
-        let is_top_level = open.len() == 1;
-        match (open.last_mut(), done) {
-            (None, done) => return Ok(done),
-            (Some((Node::Map(pairs), _, key)), Node::Map(merged))
-                if key.as_deref() == Some("<<") =>
-            {
-                *key = None;
-                let is_new = |(key, _): &(String, Node)| pairs.iter().all(|(own, _)| own != key);
-                let merged: Vec<_> = merged.into_iter().filter(is_new).collect();
-                pairs.extend(merged);
-            }
-            (Some((Node::Map(pairs), _, key)), done) => {
-                let is_kept = is_top_level || matches!(done, Node::List(_));
-                let done = if is_kept { done } else { without_contents(done) };
-                pairs.push((key.take().unwrap_or_default(), done));
-            }
-            (Some((Node::List(items), ..)), done) => items.push(without_contents(done)),
-            (Some(_), _) => {}
-        }
+/// go-yaml counts lines from 0, adds 1 for scanner errors, and omits the number for the first line.
+fn syntax_error(error: &ScanError) -> String {
+    let why = error.info().rsplit(", ").next().unwrap_or_default();
+    let scanned = usize::from(!error.info().starts_with("while parsing"));
+    match error.marker().line().saturating_sub(1) {
+        0 => format!("yaml: {why}"),
+        line => format!("yaml: line {}: {why}", line + scanned),
     }
 }
 
-/// No setting is nested deeper than a list in a block. Keeping only the type of anything deeper
-/// bounds the depth of the tree, and its growth through aliases.
-fn without_contents(node: Node) -> Node {
+fn to_json(node: &Node) -> Value {
     match node {
-        Node::List(_) => Node::List(Vec::new()),
-        Node::Map(_) => Node::Map(Vec::new()),
-        scalar => scalar,
+        Node::Scalar(scalar) => resolve(&scalar.text, scalar.style),
+        Node::List(items, _) => Value::Array(items.iter().map(to_json).collect()),
+        Node::Map(pairs, _) => {
+            let mut fields: Vec<(String, Value)> = Vec::new();
+            for (key, value) in pairs {
+                match to_json(value) {
+                    Value::Object(mut merged) if key.text == "<<" => {
+                        merged.retain(|(name, _)| fields.iter().all(|(own, _)| own != name));
+                        fields.extend(merged);
+                    }
+                    value => fields.push((key.text.clone(), value)),
+                }
+            }
+            Value::Object(fields)
+        }
     }
 }
 

@@ -3,7 +3,7 @@
 //! go-yaml numbers lines from zero in parser errors and from one in scanner errors. An error in the
 //! first line has no line number.
 
-use saphyr_parser::ScanError;
+use yaml_tree::ScanError;
 
 /// Errors for which saphyr is stricter or uses different wording.
 const OTHER_WORDS: &[(&str, &str)] = &[

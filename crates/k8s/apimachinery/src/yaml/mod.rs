@@ -3,7 +3,7 @@
 //!
 //! A stream ([`Documents`]) is split at lines that begin with `---`. Input that begins with `{` is
 //! tried as JSON first. saphyr does the parsing, and its errors are translated to go-yaml's
-//! ([`errors`]). Left out: anchors on keys, sets, and ordered maps.
+//! ([`errors`]). Left out: sets and ordered maps.
 
 mod documents;
 mod encoding;

@@ -1,39 +1,24 @@
 //! One document, as JSON.
 
-use std::borrow::Cow;
-use std::collections::BTreeMap;
-
 use golang::number::{format_float, format_json_float};
-use saphyr_parser::{Event, Parser, ScalarStyle, StrInput, Tag};
 use serde_json::{Map, Number, Value};
+use yaml_tree::{Node, ScalarStyle, load_first};
 
 use super::scalar::{Scalar, resolve};
 use super::{decode, errors};
-
-/// Deeper than any manifest, and low enough to protect the stack. Go's limit is 10000.
-const DEPTH_MAX: u32 = 200;
-/// The total number of nodes that aliases may expand to.
-const COPIES_MAX: usize = 100_000;
 
 /// The first document of a text. The error is that of `yaml.YAMLToJSON`.
 pub fn read(text: &str) -> Result<Value, String> {
     if text.contains(|letter: char| letter.is_control() && !"\t\n\r\u{85}".contains(letter)) {
         return Err("yaml: control characters are not allowed".into());
     }
-    let parser = Parser::new_from_str(text.strip_prefix('\u{feff}').unwrap_or(text));
-    let mut reader = Reader { parser, anchors: BTreeMap::new(), copies: 0, depth: 0 };
-    loop {
-        match reader.next()? {
-            Event::StreamEnd => return Ok(Value::Null),
-            Event::StreamStart | Event::DocumentStart(_) | Event::Nothing => {}
-            // A plain scalar can span lines, so a first key without its blank fails only later.
-            event @ Event::Scalar(..) => {
-                let value = reader.node(event)?;
-                let late = reader.next().err().filter(|why| !why.contains("did not find"));
-                return late.map_or(Ok(value), Err);
-            }
-            event => return reader.node(event),
-        }
+    let text = text.strip_prefix('\u{feff}').unwrap_or(text);
+    let (root, late_error) = load_first(text).map_err(|error| error.go_message(errors::text))?;
+    let value = to_json(&root)?;
+    match (root, late_error.as_ref().map(errors::text)) {
+        // A plain scalar can span lines, so a first key without its blank fails only later.
+        (Node::Scalar(_), Some(why)) if !why.contains("did not find") => Err(why),
+        _ => Ok(value),
     }
 }
 
@@ -42,89 +27,21 @@ pub fn read_file(bytes: &[u8]) -> Result<Value, String> {
     read(&decode(bytes)?)
 }
 
-struct Reader<'t> {
-    parser: Parser<'t, StrInput<'t>>,
-    anchors: BTreeMap<usize, Value>,
-    copies: usize,
-    depth: u32,
-}
-
-impl<'t> Reader<'t> {
-    fn next(&mut self) -> Result<Event<'t>, String> {
-        match self.parser.next_event() {
-            Some(Ok((event, _))) => Ok(event),
-            Some(Err(error)) => Err(errors::text(&error)),
-            None => Ok(Event::StreamEnd),
-        }
-    }
-
-    fn node(&mut self, event: Event<'t>) -> Result<Value, String> {
-        self.depth += 1;
-        if self.depth > DEPTH_MAX {
-            return Err("yaml: exceeded max depth of 10000".into());
-        }
-        let (anchor, value) = match event {
-            Event::Alias(anchor) => (0, self.copy(anchor)?),
-            Event::Scalar(text, style, anchor, tag) => {
-                (anchor, scalar(&text, style, tag.as_ref())?)
-            }
-            Event::SequenceStart(anchor, _) => (anchor, self.sequence()?),
-            Event::MappingStart(anchor, _) => (anchor, self.mapping()?),
-            _ => (0, Value::Null),
-        };
-        if anchor > 0 {
-            self.anchors.insert(anchor, value.clone());
-        }
-        self.depth -= 1;
-        Ok(value)
-    }
-
-    fn copy(&mut self, anchor: usize) -> Result<Value, String> {
-        let value = self.anchors.get(&anchor).cloned();
-        let value = value.ok_or("yaml: anchor value contains itself")?;
-        self.copies += size(&value);
-        match self.copies > COPIES_MAX {
-            true => Err("yaml: document contains excessive aliasing".into()),
-            false => Ok(value),
-        }
-    }
-
-    fn sequence(&mut self) -> Result<Value, String> {
-        let mut items = Vec::new();
-        loop {
-            match self.next()? {
-                Event::SequenceEnd | Event::StreamEnd => return Ok(Value::Array(items)),
-                event => items.push(self.node(event)?),
-            }
-        }
-    }
-
-    fn mapping(&mut self) -> Result<Value, String> {
-        let mut fields = Map::new();
-        loop {
-            let key = match self.next()? {
-                Event::MappingEnd | Event::StreamEnd => return Ok(Value::Object(fields)),
-                Event::Scalar(text, ScalarStyle::Plain, _, None) if text == "<<" => None,
-                Event::Scalar(text, style, anchor, tag) => {
-                    if anchor > 0 {
-                        self.anchors.insert(anchor, Value::String(text.to_string()));
+fn to_json(node: &Node) -> Result<Value, String> {
+    match node {
+        Node::Scalar(node) => scalar(&node.text, node.style, node.tag.as_deref()),
+        Node::List(items, _) => items.iter().map(to_json).collect(),
+        Node::Map(pairs, _) => {
+            let mut fields = Map::new();
+            for (name, value) in pairs {
+                match (name.text.as_str(), name.style, name.tag.as_deref()) {
+                    ("<<", ScalarStyle::Plain, None) => merge(&mut fields, to_json(value)?)?,
+                    (text, style, tag) => {
+                        fields.insert(key(text, style, tag)?, to_json(value)?);
                     }
-                    Some(key(&text, style, tag.as_ref())?)
                 }
-                Event::Alias(anchor) => match self.copy(anchor)? {
-                    Value::String(text) => Some(text),
-                    other => Some(other.to_string()),
-                },
-                _ => return Err("yaml: invalid map key".into()),
-            };
-            let event = self.next()?;
-            let value = self.node(event)?;
-            match key {
-                Some(key) => {
-                    fields.insert(key, value);
-                }
-                None => merge(&mut fields, value)?,
             }
+            Ok(Value::Object(fields))
         }
     }
 }
@@ -145,24 +62,16 @@ fn merge(fields: &mut Map<String, Value>, value: Value) -> Result<(), String> {
     Ok(())
 }
 
-fn size(value: &Value) -> usize {
-    match value {
-        Value::Array(items) => 1 + items.iter().map(size).sum::<usize>(),
-        Value::Object(fields) => 1 + fields.values().map(size).sum::<usize>(),
-        _ => 1,
-    }
-}
-
 /// Resolves a scalar, taking its style and tag into account.
-fn meaning(text: &str, style: ScalarStyle, tag: Option<&Cow<'_, Tag>>) -> Scalar {
-    match tag.map(|tag| tag.suffix.as_str()) {
+fn meaning(text: &str, style: ScalarStyle, tag: Option<&str>) -> Scalar {
+    match tag {
         Some("str" | "binary") => Scalar::Text,
         None if style != ScalarStyle::Plain => Scalar::Text,
         _ => resolve(text),
     }
 }
 
-fn scalar(text: &str, style: ScalarStyle, tag: Option<&Cow<'_, Tag>>) -> Result<Value, String> {
+fn scalar(text: &str, style: ScalarStyle, tag: Option<&str>) -> Result<Value, String> {
     Ok(match meaning(text, style, tag) {
         Scalar::Null => Value::Null,
         Scalar::Bool(value) => Value::Bool(value),
@@ -190,7 +99,7 @@ fn float(value: f64) -> Result<Value, String> {
 }
 
 /// Converts a key of any type to a string.
-fn key(text: &str, style: ScalarStyle, tag: Option<&Cow<'_, Tag>>) -> Result<String, String> {
+fn key(text: &str, style: ScalarStyle, tag: Option<&str>) -> Result<String, String> {
     Ok(match meaning(text, style, tag) {
         Scalar::Bool(value) => value.to_string(),
         Scalar::Int(value) => value.to_string(),

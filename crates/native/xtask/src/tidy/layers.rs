@@ -55,6 +55,7 @@ pub fn is_pure(path: &str) -> bool {
         "base/golang/",
         "base/primitives/",
         "base/regex-backtrack/",
+        "base/yaml-tree/",
         "etcd/",
         "sim/",
         "os/",

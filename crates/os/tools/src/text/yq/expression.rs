@@ -6,7 +6,8 @@
 
 use posix::{Env, limits};
 
-use super::{print, yaml};
+use super::print;
+use super::yaml::{self, NodeExt};
 use crate::text::jq::json_text;
 
 /// Definitions that the translated program uses.

@@ -11,10 +11,11 @@ mod yaml;
 
 use golang::unmarshal::{Value, unmarshal};
 use posix::{ByteString, Given, Options, Process, Refused, ToolResult, flag, limits, maybe, value};
+use yaml_tree::{Document, Node};
 
 use super::jq::{STATUS_BAD_PROGRAM, answer};
 use print::Printer;
-use yaml::{Document, Node};
+use yaml::NodeExt;
 
 /// Options without a letter.
 const UNWRAP: char = '\u{1}';

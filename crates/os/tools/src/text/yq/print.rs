@@ -1,9 +1,8 @@
 //! Writes YAML and JSON in yq's layout.
 
 use golang::unmarshal::Value;
-use saphyr_parser::ScalarStyle;
+use yaml_tree::{Node, Scalar, ScalarStyle};
 
-use super::yaml::{Node, Scalar};
 use crate::text::jq::json_text;
 
 /// JSON that is indented by `indent` spaces per level, or on one line for 0.
